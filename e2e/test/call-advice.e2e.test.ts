@@ -18,7 +18,7 @@ const hasFailed = (times: number) =>
   `id IN (SELECT id FROM sys_invocation WHERE retry_count >= ${times} AND status = 'backing-off' UNION SELECT id FROM sys_journal_events GROUP BY id HAVING count(*) >= ${times})`
 const hasPausedTwice =
   "id IN (SELECT id FROM sys_journal_events WHERE event_type = 'Paused' GROUP BY id HAVING count(*) = 2)"
-const moves = /move (it|them) there|long attempts|^Pause them|^Then resume (it|them) there/
+const moves = /move (it|them) there|^First pause|Then move|^Then resume, so/
 
 interface Answer {
   readonly nextSteps: Report['findings'][number]['actions']
@@ -85,7 +85,9 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
     const healthy = await asleep('Release')
     const pinned = await bench.send('Release', 'step-and-fail', 6)
     const { actions } = await bench.found('calls-succeed all-fail')
-    expect(actions.at(-1)?.text).toMatch(/wrong results.* If it gets a new address, these calls stay pinned/)
+    expect(actions.at(-1)?.text).toMatch(
+      /wrong results.* If the fix gets a new address, these calls stay pinned/,
+    )
     await pause(...pinned.slice(4))
 
     const latest = await bench.deploy(job('Release', fixed))
@@ -278,9 +280,9 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
     await bench.deploy(job('Loop', fixed))
     const healthy = await asleep('Loop')
     const { nextSteps } = await bench.ask<Answer>('can-i', 'remove', 'deployment', old)
-    await bench.follow(nextSteps, /Save their IDs|^Pause them/, healthy)
+    await bench.follow(nextSteps, /^First pause/, healthy)
     await bench.until(endless, "status = 'paused'")
-    await bench.follow(nextSteps, /Then resume them there/, healthy)
+    await bench.follow(nextSteps, /Then move|^Then resume, so/, healthy)
     await bench.until(endless, succeeded)
     expect(await bench.ask('can-i', 'remove', 'deployment', old)).toMatchObject({ exitCode: 0 })
   })

@@ -54,3 +54,39 @@ it('reports waits that time out or never end, and cancels only the calls that ha
   const cancelled = await developer.sql<{ id: string }>(`SELECT id FROM sys_invocation WHERE ${isCancelled}`)
   expect(cancelled.map(({ id }) => id).sort()).toEqual(lost.sort())
 })
+
+it('selects the calls that it counts, also after their suspension, and frees a key whose holder hangs', async () => {
+  const { deploy, developer, repeat, until, judged } = await startOwnServer()
+  const claim = async (context: Context, isLost?: boolean) => void (await signal(context, isLost !== true))
+  const add = async (context: ObjectContext, hangs?: boolean) => {
+    await context.run('reserve', () => undefined)
+    if (hangs === true) await new Promise(() => undefined)
+  }
+  await deploy(
+    service({ name: 'Desk', handlers: { claim }, options: { inactivityTimeout: 90_000 } }),
+    object({ name: 'Cart', handlers: { add } }),
+  )
+  await Promise.all(['Desk/claim', 'Cart/one/add'].map((target) => repeat(30, 'call', target)))
+  const holder = await developer.send('Cart/one/add', { input: true })
+  for (let count = 0; count < 12; count++) await developer.send('Cart/one/add')
+  const lost: string[] = []
+  for (let round = 0; round < 4; round++) {
+    lost.push(await developer.send('Desk/claim', { input: true }))
+    await repeat(30, 'call', 'Desk/claim')
+  }
+  await until(
+    4,
+    "target = 'Desk/claim' AND status = 'running' AND modified_at < now() - INTERVAL '62 seconds'",
+  )
+  const { findings } = await judged()
+  const [desk, cart] = ['Desk', 'Cart'].map((name) => findings.find(({ key }) => key === name)!)
+  expect(desk).toMatchObject({ magnitude: 4 })
+
+  await until(4, "target = 'Desk/claim' AND status = 'suspended'")
+  await followAdvice(desk!)
+  await until(4, `id IN ('${lost.join("', '")}') AND completion_failure LIKE '[409]%'`)
+
+  await followAdvice({ actions: cart!.actions.slice(-1) }, {}, { kills: true })
+  await until(1, `id = '${holder}' AND completion_failure = '[409] killed'`)
+  await until(42, "target_service_name = 'Cart' AND completion_result = 'success'")
+})

@@ -135,7 +135,7 @@ describe('Restate 1.8', () => {
     expect(withSecrets).toContain('--extra-header x-key=<VALUE> --limit 9')
     expect(withSecrets).not.toContain('hunter2')
 
-    expect(await followAdvice({ actions: replayed.nextSteps })).toHaveLength(2)
+    expect(await followAdvice({ actions: replayed.nextSteps })).toHaveLength(3)
     await vi.waitFor(
       async () => {
         const rows = await developer.sql<Record<string, string>>(

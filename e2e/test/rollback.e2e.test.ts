@@ -159,9 +159,9 @@ describe.concurrent('the rollback', () => {
       result(0, /RT0007, text hidden .*: "\*{3}" $/),
     )
     const later = await send('Counter/one/add', 12)
-    expect(await run('verify', 'Counter', '-o', 'sh=again.sh', '-v')).toEqual(
-      result(1, /wait for keys .* move them there/),
-    )
+    const held = await run('verify', 'Counter', '-o', 'sh=again.sh', '-v')
+    expect(held).toEqual(result(1, /wait for keys .* move them there/))
+    expect(held.text).not.toContain('--without-steps')
     expect(await rollBack('again')).toEqual(result(0, 'Nothing was rolled back'))
     expect(await rollBack('Counter', ['--move-all'])).toEqual(result(0))
     await allAre([...calls, ...later], succeeded)
@@ -314,21 +314,27 @@ describe.concurrent('the rollback', () => {
     expect(await developer.call('Shim/add', 1)).toBe(1)
   })
 
-  it('still works as 0.1.3 wrote it', async () => {
-    const old = await serve(cart('Frozen', works))
+  it.for([
+    ['0.1.3', '18532c08', 'dp_10Nht85hgkpBSuYNIrXzsZj', []],
+    ['0.1.4', '1407f362', 'dp_140tepRwijBMMvb2Nzljy7L', ['--move-all']],
+  ] as const)('still works as %s wrote it', async ([, commit, deployment, flags]) => {
+    const name = `Frozen_${commit}`
+    const old = await serve(cart(name, works))
     await developer.register(old)
-    await callOften('Frozen/add')
-    const id = await release(cart('Frozen', throws))
-    const calls = await send('Frozen/add')
+    await callOften(`${name}/add`)
+    const since = new Date().toISOString()
+    const id = await release(cart(name, throws))
+    const calls = await send(`${name}/add`)
     await allAre(calls, 'id IN (SELECT id FROM sys_journal_events)')
-    const script = (await readFile(fixture('releases/18532c08/rollback.sh'), 'utf8'))
-      .replaceAll(/Cart( Cron)?/g, 'Frozen')
-      .replaceAll('dp_10Nht85hgkpBSuYNIrXzsZj', id)
+    const script = (await readFile(fixture(`releases/${commit}/rollback.sh`), 'utf8'))
+      .replaceAll(/Cart( Cron)?/g, name)
+      .replaceAll(deployment, id)
+      .replaceAll(/\d{4}-\S+Z(?= )/g, since)
       .replaceAll('http://127.0.0.1:9081', new URL(old.uri).origin)
       .replaceAll('http://127.0.0.1:9070', adminUrl)
       .replace('/srv/bin', dirname(binary()))
-    await writeFile(fixture('Frozen.sh'), `export RESTATE_ADMIN_URL=${adminUrl}\n${script}`)
-    expect(await rollBack('Frozen', ['--extra-header', 'x-team=checkout'])).toEqual(result(0))
+    await writeFile(fixture(`${name}.sh`), `export RESTATE_ADMIN_URL=${adminUrl}\n${script}`)
+    expect(await rollBack(name, ['--extra-header', 'x-team=checkout', ...flags])).toEqual(result(0))
     await allAre(calls, succeeded)
     for (const call of calls)
       expect(await (await fetch(`${ingressUrl}/restate/invocation/${call}/output`)).json()).toBe(1)

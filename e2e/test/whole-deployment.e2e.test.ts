@@ -115,7 +115,7 @@ it('the GitLab recipe and the action cover the whole way', async () => {
   const failed = await runWith({ verify: bad, for: '1m', 'min-calls': '5' })
   expect(failed).toMatchObject({ exitCode: 1, outputs: { result: 'failed', 'exit-code': '1' } })
   expect(failed.logs['check']).toMatch(/^::error title=Price\/get::Revision 3: .*no price$/m)
-  expect(failed.summary).toContain('To roll back to revision 2')
+  expect(failed.summary).toContain('To roll back, revision 2')
   const env = {
     PATH: `${dirname(restateBinary())}:${process.env['PATH']}`,
     RESTATE_ADMIN_URL: proxyUrl,

@@ -138,17 +138,50 @@ describe('the advice of check', () => {
     expect(screen).not.toMatch(/''|`RESTATE_|`restate-preflight ca/)
   })
 
-  it('shows the move from an endpoint that is down without -v', async () => {
-    expect(await words(checked(scene(...fixes['unreachable on the old code']!)))).toContain(
-      '--deployment latest',
-    )
+  it.each(Object.entries(fixes))(
+    'counts the calls that are %s, and only moves them with -v',
+    async (_, calls) => {
+      const [screen, verbose] = [
+        await words(checked(scene(...calls))),
+        await words(checked(scene(...calls), true)),
+      ]
+      expect(screen).toMatch(/31 calls wait.* move them to a fix .*\(-v\)/)
+      expect(screen).not.toContain('xargs')
+      expect(verbose).toContain('resume --deployment latest')
+    },
+  )
+
+  it.each([checked, verified])(
+    'resumes the calls after each pause, also with more than ten steps',
+    async (screenOf) => {
+      const cluster = scene(
+        past,
+        group(31, 'retrying', [59, 1]),
+        group(9, 'retrying', [59, 1], { deployment: null }),
+      )
+      const changes = (await words(screenOf(cluster, true)))
+        .replaceAll(' \\', '')
+        .match(/invocations pause|--deployment latest|resume </g)
+      expect(changes).toEqual([1, 2].flatMap(() => ['invocations pause', '--deployment latest', 'resume <']))
+      expect(await screenOf(cluster)).not.toContain('xargs')
+    },
+  )
+
+  it('ends with the step that frees a key, and its cost', async () => {
+    const position = { kind: 'key', name: 'all', awaitedCall: 'inv_7' } as const
+    const cluster = scene(past, group(31, 'behind-call', [59, 3], { position }))
+    expect((await judge(cluster.build(), { select: ['services'] })).findings[0]?.actions.at(-1)).toEqual({
+      text: expect.stringMatching(/free the key.* state can stay half updated/),
+      command: 'restate -y invocations kill inv_7',
+      optional: true,
+    })
   })
 
   it('says that calls cannot move to an older SDK', async () => {
     const cluster = scene(...fixes['retried on the old code']!).change(facts.deployments, (all) =>
       all.map((one, index) => ({ ...one, maxProtocol: 7 - index })),
     )
-    expect(await words(checked(cluster))).toMatch(/protocol 7 cannot move .* --movable/)
+    expect(await words(checked(cluster, true))).toMatch(/protocol 7 cannot move .* --movable/)
   })
 })
 

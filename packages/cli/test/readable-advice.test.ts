@@ -129,8 +129,8 @@ it.each([
     ['1.7.12', '1.8.1'],
     ['1.8', '1.8'],
   ],
-  [['1.6.2'], ['1.8', '1.6', '1.8']],
-  [[], ['1.8', '1.6', '1.8']],
+  [['1.6.2'], ['1.6', '1.8', '1.8']],
+  [[], ['1.6', '1.8', '1.8']],
 ])('has only the caveats for the versions %j', (versions, expected) => {
   const steps = [...stepsToMove('Move them', { ids }), noteOnPause].map(toAction)
   const texts = completeSteps(steps, { flags: {}, versions }).map(({ text }) => text)

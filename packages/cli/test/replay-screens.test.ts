@@ -62,7 +62,7 @@ it('shows the example of the guide as in the golden file', async () => {
       because: '8 of 214 open calls cannot continue on this code',
       notes: [
         'Code outside of steps has run in the copy, with the payloads of real calls.',
-        'A replay cannot tell steps apart that have no name, or the same name. If steps have changed, open calls can end with wrong results, and not only with errors.',
+        'A replay cannot tell steps apart that have no name, or the same name. Other code must keep the steps of open calls, and understand their input and promises. Otherwise they can end with wrong results, or fail if an SDK option ends them after a mismatch.',
         'The calls that cannot continue are pinned to dp_14Ls, and safe as long as the original code runs there.',
       ],
       groups: report.groups.slice(0, 1).map((one) => ({ ...one, calls })),

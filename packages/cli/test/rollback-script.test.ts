@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { planRollback } from '@restate-preflight/core/helpers'
 import { rollbackScript } from '@restate-preflight/deployments'
 import { first, second } from '@restate-preflight/testkit/traffic'
-import { expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { completeCommand } from '../src/advice/same-cluster.ts'
 
 type Question = Parameters<typeof planRollback>[0]
@@ -13,6 +13,7 @@ type Question = Parameters<typeof planRollback>[0]
 const scriptFor = (
   changes: Partial<Question>,
   to: Parameters<typeof completeCommand>[1] = { flags: {} },
+  isUnread = false,
 ): string => {
   const [version, failing] = ['1.8.1', [{ service: 'Cart' }]]
   const usual = {
@@ -29,7 +30,11 @@ const scriptFor = (
     hanging: { handlers: failing, idleSeconds: 5 },
     ...changes,
   })
-  return rollbackScript(rollback, { version, print: (command) => completeCommand(command, to) ?? '' })
+  return rollbackScript(rollback, {
+    version,
+    isUnread,
+    print: (command) => completeCommand(command, to) ?? '',
+  })
 }
 
 /** Without a path, the script can start no program. */
@@ -66,12 +71,15 @@ it('needs no terminal in Kubernetes', () => {
 })
 
 /** Lines of `case` that replace the usual answers of the two programs. Without an entry for restate-preflight, it is not installed. */
-const runWith = (answers: { restate?: string; preflight?: string }, ...args: readonly string[]) => {
+const runWith = (
+  answers: { restate?: string; preflight?: string; script?: string },
+  ...args: readonly string[]
+) => {
   const folder = mkdtempSync(join(tmpdir(), 'preflight-script-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
-  const { restate = '', preflight } = answers
+  const { restate = '', preflight, script = scriptFor({}) } = answers
   const programs = {
-    'rollback.sh': scriptFor({}),
+    'rollback.sh': script,
     sleep: '',
     date: 'echo >> clock; echo $(($(wc -l < clock) * 10))',
     restate: `case $* in *sql*) ;; *) echo "$*" >> changes ;; esac
@@ -152,10 +160,40 @@ it('does not repeat the flags that it has itself', () => {
 })
 
 it('resumes a call where it was if it has taken a step before its pause', () => {
-  const preflight = `*paused*--without-steps*) ;;
-    *paused*) grep -q resume changes || echo inv_1 ;;
-    *--failing*--without-steps*) grep -q pause changes || echo inv_1 ;;`
+  const preflight = `*--failing*--without-steps*) grep -q pause changes || echo inv_1 ;;
+    *--without-steps*) ;;
+    *'--status paused '*) grep -q resume changes || echo inv_1 ;;`
   expect(runWith({ preflight }).changes).toBe(
     `${registration}-y invocations pause inv_1\n-y invocations resume inv_1\n`,
   )
+})
+
+it('only touches a call that hangs with --move-all', () => {
+  const preflight = '*--hanging*) echo inv_1 ;;'
+  expect(runWith({ preflight })).toMatchObject({ status: 1, changes: registration })
+  expect(runWith({ preflight }, '--move-all').changes).toContain('pause inv_1')
+})
+
+describe('a script that was written while the calls could not be read', () => {
+  const unread = (changes: Partial<Question> = {}) => ({
+    preflight: '',
+    script: scriptFor(changes, undefined, true),
+  })
+  const operated = { ...second, address: 'http://cart-7d9f8b6c5.shop.svc.cluster.local:9080/' }
+
+  it.each([
+    ['the old deployment runs', {}],
+    ['it was removed', { deployments: [second] }],
+    ['the operator has registered the release', { deployment: operated }],
+  ])('does nothing by itself if %s', (_, changes) => {
+    expect(runWith(unread(changes), '--yes', '--move-all')).toEqual({
+      status: 0,
+      stderr: expect.stringContaining('The release is live'),
+      changes: '',
+    })
+  })
+
+  it('goes back to an address that it is given', () => {
+    expect(runWith(unread(), 'http://cart:9080/')).toMatchObject({ status: 0, changes: registration })
+  })
 })

@@ -16,14 +16,8 @@ export { noteOnChangedSteps } from './advice/other-code.ts'
 export { type BrokenRelease, stepToReplaceCode } from './advice/replace-code.ts'
 export { planRollback, type Rollback } from './advice/rollback.ts'
 export { stepsToGoBack, stepsToRepair } from './advice/rollback-steps.ts'
-export {
-  type CallChange,
-  changeCalls,
-  noteOnPause,
-  noteOnProtocol,
-  stepsToMove,
-  stepsToMoveSafely,
-} from './calls/call-commands.ts'
+export { type CallChange, changeCalls } from './calls/call-commands.ts'
+export { noteOnPause, noteOnProtocol, stepsToMove, stepsToMoveSafely } from './calls/moves.ts'
 export { type CallQuery, type CallSelection, invokedStatuses, selectionOf } from './calls/selection.ts'
 export { brokenPaths, ingressNodes, wasExamined } from './cluster/broken-paths.ts'
 export { offsetText, wrongClocks } from './cluster/clocks.ts'

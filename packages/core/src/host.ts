@@ -2,9 +2,10 @@
  * For programs that read clusters, run checks or print reports. It may change in any release.
  * @packageDocumentation
  */
-export { actionText, commandOf, toAction } from './advice/action.ts'
+export { actionText, commandOf, draftOf, firstSteps, toAction } from './advice/action.ts'
 export { commandLines } from './advice/command-lines.ts'
-export { changeEach, listCalls, withoutOtherCaveats } from './calls/call-commands.ts'
+export { changeEach, listCalls } from './calls/call-commands.ts'
+export { type Move, moveOf, withoutOtherCaveats } from './calls/moves.ts'
 export { commandText, redirectionText } from './advice/command.ts'
 export { cautionFor, withoutDanger } from './advice/dangerous-steps.ts'
 export {
@@ -14,10 +15,10 @@ export {
   stepToDiagnose,
   type ServerStep,
 } from './advice/pod-steps.ts'
-export { noteOnAlikeSteps, noteOnState } from './advice/other-code.ts'
+export { noteOnAlikeSteps, noteOnPreviousCode } from './advice/other-code.ts'
 export { selectionArguments } from './calls/selection-arguments.ts'
 export { registerAgain, whenToStayAt } from './advice/replace-code.ts'
-export { askToRollBack, callsOfRollback, noteOnWaits } from './advice/rollback-steps.ts'
+export { askToRollBack, callsOfRollback, noteOnWaits, type SeenCalls } from './advice/rollback-steps.ts'
 export { shellWord } from './advice/shell-word.ts'
 export { callErrorModes } from './calls/error-codes.ts'
 export { handlerKey } from './calls/handler-key.ts'

@@ -6,7 +6,7 @@
 import { type Action, counted } from '@restate-preflight/core'
 import { handlerKey } from '@restate-preflight/core/host'
 import { plainStepParts, stepParts } from './finding-text.ts'
-import { workflowCommandOf } from './github.ts'
+import { messageWithSteps, workflowCommandOf } from './github.ts'
 import { inline, listItem, table } from './markdown/escape.ts'
 import { printable } from './pretty/printable.ts'
 import { element, escapeXml } from './xml.ts'
@@ -116,7 +116,9 @@ const github = (original: CiResult): string => {
     workflowCommandOf({
       level: levels[result],
       title: `restate-preflight ${command}`,
-      message: [headline, ...details, ...nextSteps.map(plainStepParts).flat(2)].join('\n'),
+      message: messageWithSteps([headline, ...details], nextSteps, (step) =>
+        plainStepParts(step).flat().join('\n'),
+      ),
     }),
     ...cases
       .filter((one) => one.result === 'failed')

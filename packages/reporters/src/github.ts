@@ -1,6 +1,6 @@
 import { isIncomplete, type Report, type Verdict } from '@restate-preflight/engine'
 import { clipped } from './clipped.ts'
-import { counted, type Finding, type Severity } from '@restate-preflight/core'
+import { type Action, counted, type Finding, type Severity } from '@restate-preflight/core'
 import { actionText } from '@restate-preflight/core/host'
 import { docsOf } from './finding-text.ts'
 import { headlineOf } from './headline.ts'
@@ -86,15 +86,30 @@ const annotationOf = (finding: Finding, report: Report): Annotation => {
     ? {
         level: levels[severity],
         title,
-        message: [summary, details, ...actions.map(actionText), docsOf(check)]
-          .filter((text) => text !== '')
-          .join('\n'),
+        message: messageWithSteps([summary, details], actions, actionText, docsOf(check)),
       }
     : {
         level: 'notice',
         title: `${standing}: ${title}`,
         message: `${summary}\n${standingText(finding, report)}`,
       }
+}
+
+/** A message with all steps, only the main ones, or none, whichever fits. A clipped message could end within a sequence of commands. */
+export const messageWithSteps = (
+  head: readonly string[],
+  steps: readonly Action[],
+  textOf: (step: Action) => string,
+  end = '',
+): string => {
+  const messageOf = (shown: readonly Action[], first = head.join('\n')): string => {
+    const left = steps.length - shown.length
+    const note = left === 0 ? '' : `Left out: ${counted(left, 'step')}. Run the command with -v to see all.`
+    return [first.trimEnd(), ...shown.map(textOf), note, end].filter((text) => text !== '').join('\n')
+  }
+  const main = steps.filter(({ optional }) => optional !== true)
+  const fitting = [messageOf(steps), messageOf(main)].find(({ length }) => length <= maxMessage)
+  return fitting ?? messageOf([], clipped(head.join('\n'), maxMessage - messageOf([], '').length - 2))
 }
 
 /** Checks that could not run, grouped by reason. They are warnings if they make the result inconclusive. */

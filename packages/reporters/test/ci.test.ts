@@ -46,6 +46,18 @@ describe('the CI formats of a command without checks', () => {
     `)
   })
 
+  it.each([true, false])(
+    'leave a long sequence out of an annotation as a whole (optional: %s)',
+    (optional) => {
+      const move = ['pause', 'move', 'resume'].map((text) => ({ text, command: 'x'.repeat(400), optional }))
+      const [annotation] = ciFormats
+        .github({ ...failed, nextSteps: [...failed.nextSteps, ...move] })
+        .split('\n')
+      expect(annotation).toContain(`Left out: ${optional ? 3 : 4} steps`)
+      expect(annotation).not.toContain('pause')
+    },
+  )
+
   it('annotate the result and each failure on GitHub', () => {
     expect(ciFormats.github(failed)).toMatchInlineSnapshot(`
       "::error title=restate-preflight verify::Cart does worse%0AAfter 14 s.%0ARegister it:%0Arestate deployments register <URL>

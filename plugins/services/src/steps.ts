@@ -18,6 +18,8 @@ import type {
   FailingCalls,
   InvocationCounts,
   InvocationStatus,
+  OpenCalls,
+  Service,
 } from '@restate-preflight/core/model'
 import { countOf, serviceNamed } from './calls.ts'
 import type { FailureFacts } from './failures.ts'
@@ -75,7 +77,7 @@ export const failingQuery = (groups: readonly FailingCalls[], facts: FailingFact
 
 /** The steps for calls that are pinned to a deployment that is no longer the latest. */
 export const stepsToLatest = (
-  groups: readonly Calls[],
+  groups: readonly (FailingCalls | OpenCalls)[],
   { query, selection = query, named }: Pick<Queried, 'query' | 'named'> & Partial<Chosen>,
   { deployments, services }: FailureFacts,
   api: Fact<AdminApi>,
@@ -85,10 +87,23 @@ export const stepsToLatest = (
   const [note] = groups.flatMap(({ service, deployment }) =>
     noteOnProtocol(byId(deployment), byId(serviceNamed(services, service)?.deployment), version),
   )
+  const movable = { ...query, movable: true }
   return note === undefined
-    ? stepsToMoveSafely(named, query, version, selection)
-    : [note, ...stepsToMoveSafely(named, { ...query, movable: true }, version)]
+    ? stepsToMoveSafely(named, query, version, selection, haveSteps(groups, services))
+    : [note, ...stepsToMoveSafely(named, movable, version, movable, haveSteps(groups, services))]
 }
+
+/** Whether these pinned calls are known to have taken steps. A wait is a step, and without state, only a step can pin a call. */
+export const haveSteps = (
+  groups: readonly (FailingCalls | OpenCalls)[],
+  services: readonly Service[],
+): boolean =>
+  groups.every(
+    (calls) =>
+      'haveSteps' in calls ||
+      calls.status === 'suspended' ||
+      serviceNamed(services, calls.service)?.kind === 'service',
+  )
 
 /** The version of the server, if it was read. */
 export const versionOf = (api: Fact<AdminApi>): string | undefined =>
@@ -141,6 +156,6 @@ export const asOptional = (steps: readonly ActionText[]): readonly ActionDraft[]
 export const noteOnPins = (groups: readonly Calls[]): readonly ActionText[] =>
   groups.some(({ deployment }) => deployment !== null)
     ? [
-        `The fix must keep the steps of calls that have started. ${noteOnChangedSteps} If it gets a new address, these calls stay pinned. Run this check again then, for the commands that move them.`,
+        `${noteOnChangedSteps} If the fix gets a new address, these calls stay pinned. Run this check again then, for the commands that move them.`,
       ]
     : []

@@ -1,5 +1,10 @@
 import { facts } from '@restate-preflight/core'
-import { type CallChange, type CallSelection, changeCalls } from '@restate-preflight/core/helpers'
+import {
+  type CallChange,
+  type CallQuery,
+  type CallSelection,
+  changeCalls,
+} from '@restate-preflight/core/helpers'
 import { commandText } from '@restate-preflight/core/host'
 import type {
   Ages,
@@ -68,5 +73,14 @@ export const afterFix = (...failing: readonly FailingCalls[]): ClusterBuilder =>
 
 export const changing = (change: CallChange, calls: CallSelection): string =>
   commandText(changeCalls(change, calls))
+
+/** The commands that pause the calls, list them again with these flags, move them, and resume them. */
+export const moving = (calls: CallQuery, flags: string): readonly string[] => [
+  changing('pause', calls),
+  `restate-preflight calls Cart/add --deployment dp_0 ${flags} --ids | grep -Fxf calls.txt | ${each} resume --deployment latest`,
+  `${each} resume < calls.txt`,
+]
+
+const each = 'xargs -rn1 -P4 restate -y invocations'
 
 export const toLatest = { resumeOn: 'latest' } as const

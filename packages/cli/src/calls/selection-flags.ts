@@ -59,8 +59,7 @@ export const selectionFlags = {
     helpGroup,
   }),
   'without-steps': Flags.boolean({
-    description:
-      'only calls that have done nothing but read state, so that other code cannot misread their journals',
+    description: 'only calls whose journals have nothing but their input and reads of state',
     helpGroup,
   }),
   'max-protocol': Flags.string({

@@ -2,7 +2,7 @@
 import { basename, dirname } from 'node:path'
 import type { Settings } from '@restate-preflight/config'
 import type { Command } from '@restate-preflight/core'
-import { commandText, noteOnState, toAction, whenToStayAt } from '@restate-preflight/core/host'
+import { commandText, noteOnPreviousCode, toAction, whenToStayAt } from '@restate-preflight/core/host'
 import { idleScript, rollbackScript, type VerifyReport } from '@restate-preflight/deployments'
 import { onSameCluster } from '../advice/same-cluster.ts'
 import type { ClusterFlags } from '../flags/cluster-flags.ts'
@@ -34,19 +34,24 @@ export const scriptOf = (report: VerifyReport, given: ClusterFlags, settings: Se
   // pnpm starts the command through a script of its own.
   const command = basename(program) === 'restate-preflight' ? program : findProgram('restate-preflight')
   const binFolder = command && dirname(command)
-  return rollbackScript(rollback, { print, version: cluster.versions[0], binFolder })
+  return rollbackScript(rollback, {
+    print,
+    version: cluster.versions[0],
+    binFolder,
+    isUnread: isUnread(report),
+  })
 }
 
 /** The report for the screen, with the script in the place of the steps that it takes. */
 export const withScriptStep = (report: VerifyReport, file: string): VerifyReport => {
   const { rollback, nextSteps } = report
   if (rollback === undefined || rollback.way === 'operator' || isInterrupted(report)) return report
-  const { from, to, way, hasWorked, stateful, notes, actions } = rollback
+  const { from, to, way, hasWorked, notes, actions } = rollback
   const step = (text: string, ...args: readonly string[]) => ({
     text,
     command: commandText({ program: 'sh', args: [file, ...args] }),
   })
-  const live = ['The release is live.', ...noteOnState(stateful)].join(' ')
+  const live = ['The release is live.', ...noteOnPreviousCode(rollback)].join(' ')
   const steps = [
     to === null
       ? step(
@@ -55,6 +60,7 @@ export const withScriptStep = (report: VerifyReport, file: string): VerifyReport
         )
       : step(
           `${live} To send new calls to ${to.address} again:`,
+          ...(isUnread(report) ? [to.address] : []),
           ...(to.headerNames ?? []).map((name) => `--extra-header=${name}=<VALUE>`),
         ),
     ...(way === 'same-address'
@@ -63,5 +69,7 @@ export const withScriptStep = (report: VerifyReport, file: string): VerifyReport
   ]
   return { ...report, nextSteps: [...nextSteps.slice(0, -actions.length), ...steps, ...notes.map(toAction)] }
 }
+
+const isUnread = ({ rule }: VerifyReport): boolean => rule === 'unread'
 
 const isInterrupted = ({ exitCode }: VerifyReport): boolean => exitCode > 128

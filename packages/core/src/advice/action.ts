@@ -60,6 +60,15 @@ export const commandOf = (
   action: ActionDraft & { readonly [data]?: Command },
 ): Command | string | undefined => action[data] ?? action.command
 
+/** The first steps, and a note if there are more. Only for steps that do not depend on each other. */
+export const firstSteps = (steps: readonly Action[], max: number): readonly Action[] =>
+  steps.length <= max
+    ? steps
+    : [
+        ...steps.slice(0, max),
+        { text: `Only ${max} of ${steps.length} steps are shown. The JSON report has all.` },
+      ]
+
 /** A step in one line of text, with the command in backticks. */
 export const actionText = ({ text, command }: Action): string =>
   command === undefined ? text : `${text} \`${command}\``

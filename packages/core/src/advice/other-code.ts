@@ -7,14 +7,17 @@ import { list } from '../words/words.ts'
 
 /** The risk for a call that continues on other code. A journal that fits does not prove that its steps mean the same. */
 export const noteOnChangedSteps =
-  'If steps have changed, open calls can end with wrong results, and not only with errors.'
+  'Other code must keep the steps of open calls, and understand their input and promises. Otherwise they can end with wrong results, or fail if an SDK option ends them after a mismatch.'
 
 /** What a replay cannot show. */
 export const noteOnAlikeSteps = `A replay cannot tell steps apart that have no name, or the same name. ${noteOnChangedSteps}`
 
-/** What a rollback of virtual objects and workflows demands of the previous code. */
-export const mustReadState = 'must be able to read the new state'
-
-/** The condition for a rollback of these virtual objects and workflows; nothing if there are none. */
-export const noteOnState = (services: readonly string[] = []): readonly string[] =>
-  services.length === 0 ? [] : [`The previous code ${mustReadState} of ${list(services)}.`]
+/** The condition for a rollback; nothing if the way leads to a fix. Restate retries calls without a pin on that code, also if none is moved. */
+export const noteOnPreviousCode = (rollback: {
+  readonly hasWorked: boolean
+  readonly stateful?: readonly string[]
+}): readonly string[] => {
+  const { hasWorked, stateful = [] } = rollback
+  const state = stateful.length === 0 ? '' : `, and read the new state of ${list(stateful)}`
+  return hasWorked ? [`The previous code must understand the input and promises of open calls${state}.`] : []
+}

@@ -3,7 +3,7 @@
  * @packageDocumentation
  */
 
-import { type Action, commandOf, type ServerTask, toAction } from './action.ts'
+import { type Action, type ActionDraft, commandOf, type ServerTask, toAction } from './action.ts'
 import { type Command, kubectl } from './command.ts'
 import { facts } from '../facts/facts.ts'
 import type { PodView } from '../model/pods.ts'
@@ -63,14 +63,15 @@ export const stepsInPods = (steps: readonly ServerStep[], all: readonly PodView[
   )
 
 /** The first of all steps with the same text and command. A step that reads a file stays, because the file can have changed. */
-export const distinctSteps = (steps: readonly Action[]): readonly Action[] => [
-  ...new Map(steps.map((step, index) => [readsFile(step) ? index : JSON.stringify(step), step])).values(),
+export const distinctSteps = <Step extends ActionDraft>(steps: readonly Step[]): readonly Step[] => [
+  ...new Map(
+    steps.map((step, index) => [readsFile(commandOf(step)) ? index : JSON.stringify(step), step]),
+  ).values(),
 ]
 
-const readsFile = (step: Action): boolean => {
-  const command = commandOf(step)
-  return typeof command === 'object' && command.inputFile !== undefined
-}
+const readsFile = (command: Command | string | undefined): boolean =>
+  typeof command === 'object' &&
+  (command.inputFile !== undefined || command.program === 'grep' || readsFile(command.input))
 
 /** The first command joins the step, unless that has its own. */
 const withCommands = (

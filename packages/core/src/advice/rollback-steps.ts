@@ -3,12 +3,13 @@
  * @packageDocumentation
  */
 
-import { changeCalls, listCalls, stepsToMoveSafely } from '../calls/call-commands.ts'
+import { changeCalls, listCalls } from '../calls/call-commands.ts'
+import { betweenAttempts, optionalMoves, whereStepsAre } from '../calls/moves.ts'
 import type { CallQuery } from '../calls/selection.ts'
 import type { FailingCalls } from '../model/index.ts'
 import { type ActionDraft, draftOf } from './action.ts'
 import { type Command, preflight } from './command.ts'
-import { mustReadState, noteOnState } from './other-code.ts'
+import { noteOnPreviousCode } from './other-code.ts'
 import { registerAgain, stepToReplaceCode } from './replace-code.ts'
 import type { RepairedHandler, Rollback } from './rollback.ts'
 
@@ -29,7 +30,7 @@ export const stepsToGoBack = ({
     const release = { address: from.address, hasWorked }
     const first = draftOf(stepToReplaceCode({ ...release, ...(way !== 'any-address' && { isFixed: false }) }))
     return [
-      { ...first, text: [...noteOnState(stateful), first.text].join(' ') },
+      { ...first, text: [...noteOnPreviousCode({ hasWorked, stateful }), first.text].join(' ') },
       ...(way === 'same-address' ? [stepToReplaceCode({ ...release, isFixed: true })] : []),
       ...notes,
     ].map(draftOf)
@@ -38,10 +39,7 @@ export const stepsToGoBack = ({
   const args = [address, ...flags, ...headerNames.map((name) => `--extra-header=${name}=<VALUE>`)]
   return [
     {
-      text:
-        stateful.length === 0
-          ? `To roll back to ${previous}, see what that undoes:`
-          : `To roll back, ${previous} ${mustReadState}. Ask first:`,
+      text: `To roll back, ${previous} must understand new input${stateful.length === 0 ? '' : ' and state'}. Ask first:`,
       command: askToRollBack(...args),
     },
     { text: 'Register it again. This resets what was set on the server:', command: registerAgain(...args) },
@@ -53,14 +51,19 @@ export const stepsToGoBack = ({
 export const askToRollBack = (...args: readonly string[]): Command =>
   preflight('can-i', 'register', ...args, '--force', '--accept', 'rollback')
 
+/** Failing calls that were seen on a release. */
+export type SeenCalls = Pick<FailingCalls, 'deployment' | 'status'> &
+  Partial<Pick<FailingCalls, 'count' | 'haveSteps'>>
+
 /**
  * The steps for the calls that the release leaves behind. `seen` are its failing calls so far. Calls keep arriving until the rollback, so
- * the commands select by conditions, and the texts name no number.
+ * the commands select by conditions. `hangingCalls` is the number of those that hang so far. The version has no effect.
  */
 export const stepsToRepair = (
   rollback: Rollback,
-  seen: readonly Pick<FailingCalls, 'deployment' | 'status'>[],
-  version: string | undefined,
+  seen: readonly SeenCalls[],
+  _version?: string,
+  hangingCalls = 0,
 ): readonly ActionDraft[] => {
   const { failing, pinned, unpinned, hanging, waiting } = callsOfRollback(rollback)
   const listing =
@@ -77,20 +80,49 @@ export const stepsToRepair = (
           ]),
       ...listing,
     ]
-  const early = seen.filter(({ deployment }) => deployment === null)
-  const hasPinned = early.length < seen.length
+  const { early = [], begun = [] } = Object.groupBy(seen, ({ deployment }) =>
+    deployment === null ? 'early' : 'begun',
+  )
+  const haveSteps = begun.every((calls) => calls.haveSteps === true)
+  const moves = optionalMoves([
+    ...(begun.length === 0 ? [] : [{ named: 'the failing calls', calls: pinned, haveSteps }]),
+    ...(hanging === undefined ? [] : [{ named: 'the hanging calls', calls: hanging }]),
+  ])
   const retry = {
-    text: 'Calls that fail before their first step move with their next attempt. Start it now:',
+    text: 'Start the next attempt of the calls that fail before their first step:',
     command: changeCalls('resume', unpinned),
-    optional: hasPinned && early.every(({ status }) => status !== 'paused'),
+    optional: true,
   }
+  const sentences = [
+    ...(moves.length === 0 ? [] : [noteOnPinned(begun, hanging && hangingCalls)]),
+    ...(early.length === 0 ? [] : [noteOnUnpinned(early)]),
+  ]
   return [
+    ...(sentences.length === 0 ? [] : [{ text: [...sentences, whereStepsAre].join(' ') }]),
     ...(early.length === 0 ? [] : [retry]),
-    ...(hasPinned ? stepsToMoveSafely('the failing calls', pinned, version) : []),
-    ...(hanging === undefined ? [] : stepsToMoveSafely('the hanging calls', hanging, version)),
+    ...moves,
     ...listing,
   ]
 }
+
+const noteOnPinned = (failing: readonly SeenCalls[], hangingCalls: number | undefined): string => {
+  const verbs = [
+    ...(failing.length === 0 ? [] : [`fail${soFar(countOf(failing))}`]),
+    ...(hangingCalls === undefined ? [] : [`hang${soFar(hangingCalls)}`]),
+  ]
+  return `Calls that ${verbs.join(' or ')} wait on the release until you fix it, or move them to code that keeps their steps.`
+}
+
+const noteOnUnpinned = (failing: readonly SeenCalls[]): string => {
+  const when = failing.some(({ status }) => status === 'paused')
+    ? 'when you resume them'
+    : 'with their next attempt'
+  return `Calls that fail before their first step${soFar(countOf(failing))} get the latest code ${when}.`
+}
+
+const countOf = (all: readonly SeenCalls[]): number => all.reduce((sum, { count = 0 }) => sum + count, 0)
+
+const soFar = (count: number): string => (count === 0 ? '' : ` (${count} so far)`)
 
 /** What to do about the calls that a rollback only lists. */
 export const noteOnWaits =
@@ -116,7 +148,7 @@ export const callsOfRollback = ({ from, services, failing, hanging, waiting }: R
   return {
     failing: { ...erring, places: [...on(from.id, failing), ...on(null, failing)] },
     pinned: { ...erring, places: on(from.id, failing.filter(goesBack)), movable: true },
-    unpinned: { ...erring, places: on(null, failing.filter(goesBack)), movable: true },
+    unpinned: betweenAttempts({ ...erring, places: on(null, failing.filter(goesBack)), movable: true }),
     hanging:
       hanging === null
         ? undefined

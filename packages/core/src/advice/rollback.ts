@@ -3,7 +3,7 @@
  * @packageDocumentation
  */
 
-import { noteOnProtocol } from '../calls/call-commands.ts'
+import { noteOnProtocol } from '../calls/moves.ts'
 import type { Deployment, Instant, Service } from '../model/index.ts'
 import { agree, list } from '../words/words.ts'
 import { operatorResourceOf } from './operator.ts'

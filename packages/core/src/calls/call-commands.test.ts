@@ -1,8 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { toAction } from '../advice/action.ts'
 import { commandText } from '../advice/command.ts'
-import { distinctSteps } from '../advice/pod-steps.ts'
-import { changeCalls, stepsToMove } from './call-commands.ts'
+import { changeCalls } from './call-commands.ts'
 import type { CallSelection } from './selection.ts'
 
 const add = { service: 'Cart', handler: 'add', deployment: 'dp_1' }
@@ -38,48 +36,5 @@ describe('changeCalls', () => {
     expect(commandText(changeCalls('kill', { places: [{ service: 'Mail' }], afterPause: true }))).toBe(
       `restate-preflight calls Mail --status paused,suspended --ids | ${each} kill`,
     )
-  })
-})
-
-describe('stepsToMove', () => {
-  it('moves a suspended call without a pause', () => {
-    expect(stepsToMove('Move it', { ids: ['inv_1'], statuses: ['suspended'] }).map(toAction)).toEqual([
-      {
-        text: expect.stringMatching(/wrong results.* Move it:$/),
-        command: 'restate -y invocations resume --deployment latest inv_1',
-      },
-    ])
-  })
-
-  it('selects the calls once, and offers to skip the delay of their retry', () => {
-    expect(
-      stepsToMove('Move them', { places: [add], failing: true, withError: true }).map(toAction),
-    ).toMatchObject([
-      { command: `${listed} --failing --ids > calls.txt` },
-      { command: `${each} pause < calls.txt` },
-      { command: `${each} resume --deployment latest < calls.txt` },
-      { command: `${each} resume < calls.txt`, optional: true },
-      { command: 'restate-preflight calls Cart/add --failing --ids' },
-    ])
-  })
-
-  it('needs no pause for retried calls on Restate 1.8, and ends with what is left', () => {
-    const steps = stepsToMove(
-      'Move them',
-      { places: [add], failing: true, withError: true },
-      'latest',
-      '1.8.1',
-    )
-    expect(steps.map(toAction).filter(({ optional }) => optional !== true)).toMatchObject([
-      { command: `${listed} --failing --ids | ${each} resume --deployment latest` },
-      { command: 'restate-preflight calls Cart/add --failing --ids' },
-    ])
-  })
-
-  it('keeps all steps of two moves in one finding', () => {
-    const steps = ['Cart', 'Mail']
-      .flatMap((service) => stepsToMove('Move them', { places: [{ service }] }))
-      .map(toAction)
-    expect(distinctSteps(steps)).toEqual(steps)
   })
 })

@@ -9,6 +9,7 @@ import {
 } from '@restate-preflight/core'
 import { operatorResourceOf } from '@restate-preflight/core/helpers'
 import {
+  type CallSelection,
   changeCalls,
   invokedStatuses,
   restate,
@@ -205,7 +206,7 @@ const stepsForPaused = (deployment: string, paused: readonly OpenCalls[]): reado
       text: `Fix the cause on this deployment, and resume ${calls}:`,
       command: changeCalls('resume', selection),
     },
-    ...stepsToMove(
+    ...optionalMove(
       `If the latest deployment has the fix and the same steps, move ${calls} there instead`,
       selection,
     ),
@@ -225,14 +226,21 @@ const moveSteps = (deployment: string, pinned: readonly OpenCalls[]): readonly A
     'the call, move it',
     `the ${counted(countOf(pinned), 'call')}, move them`,
   )
-  return stepsToMove(
-    `Waiting does not end a call that loops or keeps failing. If the latest deployment keeps the steps of ${calls} there`,
+  const move = optionalMove(
+    `If the latest deployment keeps the steps of ${calls} there`,
     selectionOf(pinned, {
       places: [{ deployment }],
       ...(isResting && { statuses: ['paused', 'suspended'] }),
     }),
   )
+  return [
+    'Waiting does not end a call that loops or keeps failing. The optional steps (-v) move such calls.',
+    ...move,
+  ]
 }
+
+const optionalMove = (purpose: string, calls: CallSelection): readonly ActionText[] =>
+  stepsToMove(purpose, calls).map((step) => ({ ...step, optional: true }))
 
 /** Registry, attempts and pins are not read at one instant. A call that was pinned between the queries of one read shows in the next. */
 const readOnce: Objections = (situation) =>

@@ -29,11 +29,13 @@ export const canIDeploymentPretty = (
   const { glyph, word, tone } = answers[answer]
   const sentence = (text: string): Block => wrap(text, textWidth(page) - 2).map((line) => `  ${line}`)
   const bullet = (text: string): Block => hanging('  • ', wrap(text, textWidth(page) - 4))
-  const some = <T>(all: readonly T[], noun: string, linesOf: (one: T) => Block): Block => {
-    const left = page.verbose ? 0 : Math.max(all.length - maxShown, 0)
+  const some = <T>(all: readonly T[], noun: string, linesOf: (one: T) => Block, main = all): Block => {
+    const shown = page.verbose ? all : main.slice(0, maxShown)
+    const left = all.length - shown.length
     const more = left === 0 ? [] : sentence(`… and ${counted(left, `more ${noun}`)} (use -v to list them)`)
-    return [...all.slice(0, all.length - left).flatMap(linesOf), ...more]
+    return [...shown.flatMap(linesOf), ...more]
   }
+  const mainSteps = nextSteps.filter(({ optional }) => optional !== true)
   const [first, ...others] = blockers
   const isNew = (detail: string) => first?.details.includes(detail) !== true
   return joinBlocks([
@@ -45,7 +47,7 @@ export const canIDeploymentPretty = (
       ),
       ...accepted.flatMap(({ reason }) => sentence(`Accepted: ${reason}.`)),
       ...(unused ?? []).map(({ id, address }) => `  ${id}  ${address}`),
-      ...some(nextSteps, 'step', (step) => stepsBlock(page, [step], 2)),
+      ...some(nextSteps, 'step', (step) => stepsBlock(page, [step], 2), mainSteps),
     ],
     some(notes, 'note', bullet),
     clusterLine(printable(original)).flatMap(sentence).map(page.style.faint),

@@ -198,9 +198,9 @@ describe('the commands that move calls', () => {
     ])
     expect(await commands([fitting, broken, { ...fitting, isInvoked: true }])).toEqual([
       wait,
-      `${listed} > calls.txt`,
-      expect.stringContaining('pause < calls.txt'),
-      expect.stringContaining('dp_2 < calls.txt'),
+      `${listed} | tee calls.txt | xargs -rn1 -P4 restate -y invocations pause`,
+      `${listed} | grep -Fxf calls.txt | xargs -rn1 -P4 restate -y invocations resume --deployment dp_2`,
+      'xargs -rn1 -P4 restate -y invocations resume < calls.txt',
     ])
   })
 

@@ -1,7 +1,13 @@
 /** A rollback as a POSIX shell script. Texts from the cluster appear only as quoted words, and never in comments. */
 import { preflight } from '@restate-preflight/core'
 import { restate, type Rollback, stepsToGoBack } from '@restate-preflight/core/helpers'
-import { askToRollBack, noteOnState, registerAgain, shellWord, sqlText } from '@restate-preflight/core/host'
+import {
+  askToRollBack,
+  noteOnPreviousCode,
+  registerAgain,
+  shellWord,
+  sqlText,
+} from '@restate-preflight/core/host'
 import { callsPart, repairPart, resultPart } from './script-calls.ts'
 import { lines, type ScriptSetting } from './script-text.ts'
 
@@ -11,15 +17,13 @@ export const idleScript = `#!/bin/sh
 echo 'Nothing was rolled back: the last run of verify has no rollback.'
 `
 
-/** The script that registers the previous code, moves the calls that cannot be misread there, and reports the others. */
+/** The script that registers the previous code, moves the calls without steps there, and reports the others. */
 export const rollbackScript = (rollback: Rollback, setting: ScriptSetting): string => {
   const parts =
     rollback.way === 'operator'
-      ? [
-          `refuse ${lines(...adviceOf(rollback), `Then move the failing calls with the steps of: ${setting.print(preflight('check'))}`)}`,
-        ]
+      ? [operatorPart(rollback, setting)]
       : [
-          argumentsPart(rollback),
+          argumentsPart(rollback, setting),
           registerPart(rollback, setting),
           callsPart(rollback, setting),
           repairPart(rollback),
@@ -43,22 +47,35 @@ unread() { say 'The calls could not be read. Run this script again.'; exit 1; }
 # Shells and programs also exit with 2.
 trap '[ $? -eq 0 ] || exit 1' EXIT`
 
+const stillLive = 'Nothing was rolled back, because verify could not read the calls. The release is live.'
+
+const operatorPart = (rollback: Rollback, { print, isUnread = false }: ScriptSetting): string => {
+  const advice = [
+    ...adviceOf(rollback),
+    `Then move the failing calls with the steps of: ${print(preflight('check', '-v'))}`,
+  ]
+  return isUnread ? `say ${lines(stillLive, ...advice)}` : `refuse ${lines(...advice)}`
+}
+
 const adviceOf = (rollback: Rollback): readonly string[] =>
   stepsToGoBack(rollback).map(({ text }) => text.replace(/:$/, '.'))
 
 const withoutSlash = (address: string): string => shellWord(address.replace(/\/$/, ''))
 
 /** Sets `address` and `only`, and leaves the flags in the arguments. */
-const argumentsPart = (rollback: Rollback): string => {
+const argumentsPart = (rollback: Rollback, { isUnread = false }: ScriptSetting): string => {
   const { from, to, way } = rollback
+  const withoutAddress = isUnread
+    ? ` say ${lines(stillLive)} "To go back anyway: sh $0 ADDRESS [FLAGS]"${to === null ? '' : ' "The previous address is $address"'}; exit 0`
+    : ''
   const taking = `release=${withoutSlash(from.address)}
 address=${shellWord(to?.address ?? '')}
-only=--without-steps
+all=
 for word do
   shift
-  case $word in --move-all) only= ;; -y | --yes | --force) ;; *) set -- "$@" "$word" ;; esac
+  case $word in --move-all) all=yes ;; -y | --yes | --force) ;; *) set -- "$@" "$word" ;; esac
 done
-case \${1:--} in -*) ;; *) address=$1; shift ;; esac`
+case \${1:--} in -*)${withoutAddress} ;; *) address=$1; shift ;; esac`
   if (to === null)
     return `${taking}
 if [ -z "$address" ]${way === 'new-address' ? ' || [ "${address%/}" = "$release" ]' : ''}; then
@@ -102,7 +119,7 @@ const stateQuery = ({ from, services }: Rollback): string => {
 }
 
 const registerPart = (rollback: Rollback, { print, binFolder }: ScriptSetting): string => {
-  const notes = [...noteOnState(rollback.stateful), ...(rollback.to === null ? [] : rollback.notes)]
+  const notes = [...noteOnPreviousCode(rollback), ...(rollback.to === null ? [] : rollback.notes)]
   return `${binFolder === undefined ? '' : `PATH=$PATH:${shellWord(binFolder)}\n`}read_state() {
   ${print(restate('-y', 'sql', '--jsonl', stateQuery(rollback)))}
 }

@@ -1,4 +1,4 @@
-/** The parts of the rollback script that deal with open calls. `$only` limits each move to calls without steps, unless it is empty. */
+/** The parts of the rollback script that deal with open calls. `$all` is set if a person has chosen to move all calls. */
 import { preflight } from '@restate-preflight/core'
 import {
   type CallQuery,
@@ -10,6 +10,8 @@ import {
 import {
   callsOfRollback,
   changeEach,
+  type Move,
+  moveOf,
   noteOnWaits,
   selectionArguments,
   shellWord,
@@ -20,20 +22,31 @@ import { lines, type ScriptSetting } from './script-text.ts'
 export const callsPart = (rollback: Rollback, { print }: ScriptSetting): string => {
   const { from, since } = rollback
   const { failing, pinned, unpinned, hanging, waiting } = callsOfRollback(rollback)
-  const listing = (name: string, ...queries: readonly (CallQuery | undefined)[]): string => {
+  const commandsFor = (queries: readonly (CallQuery | undefined)[]): readonly string[] => {
     const commands = queries.flatMap((query) =>
       query === undefined || query.places.length === 0
         ? []
         : `${print(preflight('calls', ...selectionArguments(query)))} "$@" || unread`,
     )
-    return `${name}() {\n  ${commands.join('\n  ') || ':'}\n}`
+    return commands.length === 0 ? [':'] : [...new Set(commands)]
+  }
+  const listing = (name: string, ...queries: readonly (CallQuery | undefined)[]): string =>
+    `${name}() {\n  ${commandsFor(queries).join('\n  ')}\n}`
+  const movesOf = (scope: 'all' | 'without-steps'): readonly Move[] =>
+    (scope === 'all' && hanging ? [pinned, hanging] : [pinned]).map((calls) => moveOf(calls, scope))
+  const part = (name: string, key: keyof Move): string => {
+    const [all, some] = (['all', 'without-steps'] as const).map((scope) =>
+      commandsFor(movesOf(scope).map((move) => move[key])).join('\n    '),
+    )
+    return `${name}() {\n  if [ -n "$all" ]; then\n    ${all}\n  else\n    ${some}\n  fi\n}`
   }
   const change = (name: string, how: Parameters<typeof changeEach>[0]): string =>
     `${name}() {\n  echo "$1" | ${print(changeEach(how))} > /dev/null 2>&1 || :\n}`
   const anywhere = { ...failing, places: rollback.failing }
   const places = hanging?.places.flatMap((place) => [place, { ...place, deployment: null }]) ?? []
   return [
-    listing('failing', pinned),
+    part('to_pause', 'toPause'),
+    part('to_move', 'toMove'),
     listing('stuck', pinned, hanging),
     listing('unpinned', unpinned),
     listing('paused', { places: [{ deployment: from.id }], statuses: ['paused'] }),
@@ -65,14 +78,14 @@ export const repairPart = ({ from, hanging, waiting }: Rollback): string => {
 saved=$0.${shellWord(from.id)}.ids
 held() {
   [ -s "$saved" ] || return 0
-  all=$(paused --ids "$@") || exit 1
-  echo "$all" | grep -Fxf "$saved" || :
+  listed=$("$1" --ids) || exit 1
+  echo "$listed" | grep -Fxf "$saved" || :
 }
 
 settled=$(($(date +%s) + ${settleSeconds}))
-if [ -z "$only" ] || [ "\${address%/}" = "$release" ]; then
-  ids=$(failing --ids \${only:+"$only"})
-  move "$ids"
+if [ "\${address%/}" = "$release" ]; then
+  ids=$(to_pause --ids)
+  retry "$ids"
 fi
 ids=$(unpinned --ids)
 retry "$ids"
@@ -82,19 +95,19 @@ rounds=0
 while :; do
   now=$(date +%s)
   if [ "\${address%/}" != "$release" ]; then
-    ids=$(stuck --ids \${only:+"$only"})
+    ids=$(to_pause --ids)
     [ -z "$ids" ] || echo "$ids" >> "$saved"
     pause "$ids"
-    ids=$(held)
+    ids=$(held paused)
     if [ -n "$ids" ]; then
-      safe=$(held \${only:+"$only"})
-      move "$safe"
-      retry "$(printf '%s\\n' "$ids" "$safe" | sort -u)"
+      moving=$(held to_move)
+      move "$moving"
+      retry "$(printf '%s\\n' "$ids" "$moving" | sort -u)"
     fi
   fi
   sleep 2
   rest=$(left --summary)
-  ids=$(held)
+  ids=$(held paused)
   if [ -z "$rest$ids" ] && [ "$now" -ge "$settled" ]; then break; fi
   rounds=$((rounds + 1))
   if [ "$rounds" -ge 3 ] && [ "$now" -ge $((settled + ${repairSeconds})) ]; then break; fi
@@ -136,14 +149,14 @@ if [ -s "$saved" ]; then
   fi
 fi
 ids=$(stuck --ids)
-if [ -n "$only" ] && [ -n "$ids" ]; then
+if [ -z "$all" ] && [ -n "$ids" ]; then
   if [ "\${address%/}" = "$release" ]; then
     say 'Calls that have taken a step were not resumed. Unless they are paused, Restate retries them on the code at this address.'
   else
-    say 'Calls that have taken a step stay on the release. Keep its endpoint running, and release a fix that keeps their steps.'
+    say 'Calls that hang or have taken a step stay on the release. Keep its endpoint running, and release a fix that keeps their steps.'
   fi
   say ${lines(noteOnChangedSteps)} \\
-    "If you know that no step has changed, repeat this command with one more flag: sh $0 --move-all"
+    "If no step has changed, and running steps may be repeated, run this command again with one more flag: sh $0 --move-all"
 fi
 say ${lines(...hints, confirm)}
 exit 1`

@@ -10,6 +10,8 @@ export interface ScriptSetting {
   readonly version: string | undefined
   /** The folder of this command, which is not on the path after a package manager or the GitHub action has ended. */
   readonly binFolder?: string | undefined
+  /** Whether the release was not judged, because its calls could not be read. The script then only acts if it is given an address. */
+  readonly isUnread?: boolean
 }
 
 /** Texts as the arguments of `say` or `refuse`. */

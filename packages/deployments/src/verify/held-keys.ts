@@ -23,12 +23,12 @@ export const keysAreHeld: ReleaseRule = (evidence) => {
   if (pins.size === 0 || pins.has(id) || !areQueued) return undefined
   const places = failing.filter(({ deployment }) => pins.has(deployment ?? id))
   const calls = { places, failing: true, withError: true, movable: true }
-  const version = valueOf(snapshot, facts.adminApi)?.version
+  const haveSteps = places.every((one) => one.haveSteps === true)
   return {
     result: 'failed',
     rule: 'does-not-work',
     because: `calls to ${targetsOf(broken)} wait for keys that failing calls hold on ${shortList([...pins])}`,
-    steps: stepsToMoveSafely('these calls', calls, version),
+    steps: stepsToMoveSafely('these calls', calls, undefined, calls, haveSteps),
     waitsFor: null,
   }
 }

@@ -81,22 +81,26 @@ it.each([
   const report = await verified([
     broken().set(facts.services, [service({ kind, deployment: 'dp_2', revision: 8 })]),
   ])
-  expect(textOf(report).includes('must be able to read the new state')).toBe(warns)
+  expect(textOf(report).includes('must understand new input and state')).toBe(warns)
 })
 
-it.each(['1.8.1', '1.7.12'])(
-  'prints the safe move first on %s, and warns before any other',
-  async (version) => {
-    const { nextSteps } = await verified([
-      broken().set(facts.adminApi, { address: 'http://restate:9070', version }),
-    ])
-    const warning = nextSteps.findIndex(({ text }) => text.includes('wrong results'))
-    const moves = nextSteps
-      .slice(0, warning)
-      .flatMap(({ command = '' }) => (command.includes('--deployment latest') ? command : []))
-    expect(moves).toEqual([expect.stringContaining('--without-steps')])
-  },
-)
+it('counts the calls that wait, and warns before it moves any', async () => {
+  const { nextSteps } = await verified([broken()])
+  const warning = nextSteps.findIndex(({ text }) => text.includes('wrong results'))
+  const before = nextSteps.slice(0, warning)
+  expect(before.map(({ text }) => text).join()).toMatch(/new input.*30 so far.*-v/)
+  expect(before.map(({ command }) => command).join()).not.toContain('xargs')
+})
+
+it.each([
+  [{}, 2],
+  [{ haveSteps: true }, 1],
+] as const)('for failing calls with %j, has %i ways to move them', async (known, ways) => {
+  const { nextSteps } = await verified([
+    broken().set(facts.failingCalls, [failingCalls({ deployment: 'dp_2', count: 30, ...known })]),
+  ])
+  expect(nextSteps.filter(({ command }) => command?.includes('--deployment latest'))).toHaveLength(ways)
+})
 
 it('keeps metadata as text, and only names the key of a secret', async () => {
   const flags = ['--metadata=note=<B>', '--metadata=remote=***']

@@ -6,6 +6,7 @@ import {
   type HandlerVerdict,
   isOpen,
   positionOf,
+  type SeenCalls,
   thresholds,
   toAction,
 } from '@restate-preflight/core/host'
@@ -52,13 +53,10 @@ export const withRollback = (
     waiting: lateHandlers(broken, waits),
   })
   // Calls that hang before their first step have no pin, so only the script reports them.
-  const pinned = {
-    ...rollback,
-    hanging: lateHandlers(
-      broken,
-      (calls) => hangs(calls) && (calls.deployment !== null || calls.state === 'behind-call'),
-    ),
-  }
+  const hangsPinned = (calls: CallGroup): boolean =>
+    hangs(calls) && (calls.deployment !== null || calls.state === 'behind-call')
+  const pinned = { ...rollback, hanging: lateHandlers(broken, hangsPinned) }
+  const hangingCalls = countOf(broken.flatMap(groupsOf).filter(hangsPinned))
   const isLive = release.services.some(
     ({ name, later }) =>
       later === undefined && (broken.length === 0 || broken.some(({ service }) => service === name)),
@@ -68,7 +66,7 @@ export const withRollback = (
       text: 'A newer deployment gets the new calls. Verify that one:',
       command: preflight('verify'),
     }
-    const repair = stepsToRepair({ ...pinned, way: 'new-address', services: [] }, seen, version)
+    const repair = stepsToRepair({ ...pinned, way: 'new-address', services: [] }, seen, version, hangingCalls)
     return { nextSteps: [...steps, newer, ...repair].map(toAction) }
   }
   if (result === 'inconclusive' && !rollback.hasWorked)
@@ -77,7 +75,7 @@ export const withRollback = (
         toAction,
       ),
     }
-  const actions = [...stepsToGoBack(rollback), ...stepsToRepair(pinned, seen, version)]
+  const actions = [...stepsToGoBack(rollback), ...stepsToRepair(pinned, seen, version, hangingCalls)]
     .map((step, index) =>
       index === 0 && result === 'inconclusive' ? { ...step, text: `${live} ${step.text}` } : step,
     )
@@ -114,7 +112,7 @@ const mayHaveWorked = ({ release, handlers, verdicts }: ReleaseEvidence): boolea
   !handlers.some(hasFailedBefore)
 
 interface Failures extends Pick<Rollback, 'failing'> {
-  readonly seen: readonly Pick<FailingCalls, 'deployment' | 'status' | 'code'>[]
+  readonly seen: readonly (SeenCalls & Pick<FailingCalls, 'code'>)[]
 }
 
 /** The run ends at the first broken handler, and a key can be held by a call of another. So only handlers that fail on purpose are spared. */
@@ -134,6 +132,16 @@ const failuresOf = (
     intended.map(handlerKey).filter((key) => !broken.some((one) => handlerKey(one) === key)),
   )
   const isRepaired = (one: HandlerVerdict | FailingCalls): boolean => !spared.has(handlerKey(one))
+  const counted = all.filter(
+    (calls) => isRepaired(calls) && calls.reason !== null && (calls.deployment ?? id) === id,
+  )
+  const judged = broken
+    .flatMap(groupsOf)
+    .flatMap(({ state: status, deployment, error, count }) =>
+      status === 'retrying' || status === 'paused'
+        ? { status, deployment, count, code: error?.code ?? null }
+        : [],
+    )
   return {
     failing: services.flatMap((service): Rollback['failing'] => {
       const own = verdicts.filter((one) => one.service === service)
@@ -142,14 +150,8 @@ const failuresOf = (
         : own.filter(isRepaired).map(({ handler }) => ({ service, handler }))
     }),
     seen: [
-      ...all.filter((calls) => isRepaired(calls) && calls.reason !== null && (calls.deployment ?? id) === id),
-      ...broken
-        .flatMap(groupsOf)
-        .flatMap(({ state: status, deployment, error }) =>
-          status === 'retrying' || status === 'paused'
-            ? { status, deployment, code: error?.code ?? null }
-            : [],
-        ),
+      ...counted,
+      ...judged.filter((one) => !counted.some(({ deployment }) => deployment === one.deployment)),
     ],
   }
 }

@@ -49,6 +49,25 @@ const findingsFor = (reports: readonly Reported[], waivers: readonly Waiver[] = 
   )
 }
 
+describe('the steps of a finding', () => {
+  const stepsOf = (name: string, length: number) => Array.from({ length }, (_, index) => `${name} ${index}.`)
+  const textsOf = (...fixes: readonly (readonly string[])[]) =>
+    findingsFor(fixes.map((fix, index) => [`dp_${index} is old`, { fix }]))[0]?.actions.map(
+      ({ text }) => text,
+    )
+
+  it('are never cut', () => {
+    expect(textsOf(stepsOf('Do', 14))).toEqual(stepsOf('Do', 14))
+  })
+
+  it('are left out as a whole if it is merged with too many others, with a note', () => {
+    expect(textsOf(stepsOf('Do', 6), stepsOf('Undo', 6))).toEqual([
+      ...stepsOf('Do', 6),
+      expect.stringContaining('The steps for 1 more case are left out'),
+    ])
+  })
+})
+
 describe('findings of one check about one target', () => {
   it('are merged into one, with the texts and the steps of all', () => {
     const findings = findingsFor([

@@ -1,7 +1,9 @@
 import {
+  type ActionDraft,
   type ActionText,
   type Check,
   compareText,
+  counted,
   type Finding,
   type FindingDraft,
   nodeNames,
@@ -13,6 +15,8 @@ import {
   cautionFor,
   compareSeverity,
   type Confirmation,
+  distinctSteps,
+  draftOf,
   type FindingText,
   isCounted,
   isCustomCheck,
@@ -31,7 +35,7 @@ import { withSafeRestarts } from './safe-restarts.ts'
 
 /** Further evidence is not listed. */
 const maxEvidence = 100
-/** Further steps are not listed. */
+/** With this many steps, those of further findings in a group are not listed. */
 const maxSteps = 10
 
 export interface FoundFindings {
@@ -153,10 +157,22 @@ const merged = (check: Check, first: OwnEntry, drafts: readonly FindingDraft[], 
   }
 }
 
-/** The steps of all findings without duplicates. Findings can have their own steps. */
+/** The steps of all findings without duplicates. Those of one finding can depend on each other, so they are listed whole or not at all. */
 const stepsOf = (drafts: readonly FindingDraft[]): readonly ActionText[] => {
-  const steps = drafts.flatMap(({ texts: { fix = [] } }) => fix)
-  return [...new Map(steps.map((step) => [JSON.stringify(step), step])).values()].slice(0, maxSteps)
+  const fixes = new Map(drafts.map(({ texts: { fix = [] } }) => [JSON.stringify(fix), fix.map(draftOf)]))
+  let steps: readonly ActionDraft[] = []
+  let omitted = 0
+  for (const fix of fixes.values()) {
+    const more = distinctSteps([...steps, ...fix])
+    if (steps.length === 0 || more.length <= Math.max(steps.length, maxSteps)) steps = more
+    else omitted += 1
+  }
+  return omitted === 0
+    ? steps
+    : [
+        ...steps,
+        `The steps for ${counted(omitted, 'more case')} are left out. To see them, follow these steps and check again.`,
+      ]
 }
 
 const secondLook = (severity: Severity, confirmation: Confirmation): Confirmation =>

@@ -1,6 +1,7 @@
 import { type Action, agree, counted, type Finding, type NameOf } from '@restate-preflight/core'
 import {
   actionText,
+  firstSteps,
   capitalized,
   commandLines,
   isCounted,
@@ -50,7 +51,10 @@ export const findingsSection = (report: Report): Markup => {
 /** What to do about the state of the cluster, without the steps that a finding has. */
 export const stepsSection = ({ cluster, findings }: Report): Markup | null => {
   const shown = new Set(findings.filter(isCounted).flatMap(({ actions }) => actions.map(actionText)))
-  const steps = cluster.lifecycle.nextSteps.filter((step) => !shown.has(actionText(step))).slice(0, maxSteps)
+  const steps = firstSteps(
+    cluster.lifecycle.nextSteps.filter((step) => !shown.has(actionText(step))),
+    maxSteps,
+  )
   return steps.length === 0 ? null : section('steps', 'Next steps', stepList(steps))
 }
 

@@ -1,6 +1,6 @@
 import { agree, counted, type Finding } from '@restate-preflight/core'
 import type { Report, StatusReport } from '@restate-preflight/engine'
-import { actionText, isCounted, isHiddenByWaiver } from '@restate-preflight/core/host'
+import { actionText, firstSteps, isCounted, isHiddenByWaiver } from '@restate-preflight/core/host'
 import type { Headline } from '@restate-preflight/reporters'
 import {
   findingCard,
@@ -194,5 +194,5 @@ const stepsOf = ({ cluster: { lifecycle } }: Report): Markup | null =>
   lifecycle.nextSteps.length === 0
     ? null
     : html`<ol>
-        ${lifecycle.nextSteps.slice(0, 5).map((step) => html`<li>${prose(actionText(step))}</li>`)}
+        ${firstSteps(lifecycle.nextSteps, 5).map((step) => html`<li>${prose(actionText(step))}</li>`)}
       </ol>`

@@ -12,6 +12,7 @@ import { checkTester } from '@restate-preflight/testkit/vitest'
 import {
   afterFix,
   changing,
+  moving,
   now,
   succeededAgo,
   toLatest,
@@ -161,13 +162,28 @@ checkTester(callsSucceed, {
           severity: 'medium',
           commands: [
             describe,
-            changing(toLatest, { ...retried, places: [pinned], withoutSteps: true }),
-            changing(toLatest, { ...retried, places: [pinned] }),
-            'restate-preflight calls Cart/add --failing --ids',
-            `restate-preflight calls Cart/add --deployment dp_0 --failing --status invoked --before ${now} --ids > calls.txt`,
-            ...['pause', 'resume --deployment latest', 'resume'].map(
-              (change) => `xargs -rn1 -P4 restate -y invocations ${change} < calls.txt`,
+            ...moving(
+              { ...retried, places: [pinned], statuses: ['ready', 'backing-off'], withoutSteps: true },
+              '--status paused --without-steps',
             ),
+            ...moving({ ...retried, places: [pinned] }, '--status paused,suspended'),
+            'restate-preflight calls Cart/add --failing --ids',
+            changing('kill', { ...retried, places: [pinned] }),
+          ],
+        },
+      ],
+    },
+    {
+      name: 'such calls that have all taken steps, with one way to move them',
+      snapshot: afterFix({ ...pinned, haveSteps: true }),
+      findings: [
+        {
+          message: 'retried',
+          targets: ['cluster'],
+          commands: [
+            describe,
+            ...moving({ ...retried, places: [pinned] }, '--status paused,suspended'),
+            'restate-preflight calls Cart/add --failing --ids',
             changing('kill', { ...retried, places: [pinned] }),
           ],
         },
@@ -191,6 +207,7 @@ checkTester(callsSucceed, {
               withoutSteps: true,
             }),
             'restate -y invocations resume --deployment latest inv_1',
+            'restate-preflight calls Cart/add --failing --ids',
             'restate -y invocations resume inv_1',
             'restate -y invocations kill inv_1',
           ],

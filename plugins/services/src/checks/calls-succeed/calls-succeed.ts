@@ -24,7 +24,7 @@ import {
 import { asOptional, noteOnPins, stepsForMismatch, stepsForServerBug, versionOf } from '../../steps.ts'
 import { earlierPins, stepsForOldHangs } from './earlier-calls.ts'
 import { messages } from './messages.ts'
-import { remedyAt, stepForFirstPolls, stepsToCancel } from './remedies.ts'
+import { remedyAt, stepForFirstPolls, stepsToEndHangs } from './remedies.ts'
 import { stepsToRollBack } from './rollback.ts'
 import { pausedCalls, retriedCalls, stepToResume, waitingCalls } from './single-calls.ts'
 
@@ -106,7 +106,7 @@ const reportOutages = (shows: readonly HandlerOutage[], { facts, look, report }:
     ...(isReleased
       ? [...stepsToRollBack(shows, facts, versionOf(look('api'))), ...asOptional(resume)]
       : [...noteOnPins(failing), ...resume]),
-    ...stepsToCancel(shows),
+    ...stepsToEndHangs(shows, facts),
   ]
   report(
     message,
@@ -142,7 +142,7 @@ const withRemedy = (
 }
 
 /** Calls that are blocked for `maxSeconds`, or paused, have findings with more exact advice. */
-const reportDoubts = ({ lifecycle: { doubts = [] }, options, report }: Context): void => {
+const reportDoubts = ({ facts, lifecycle: { doubts = [] }, options, report }: Context): void => {
   const left = doubts.filter(
     ({ state, seconds }) =>
       state !== 'paused' && !(['retrying', 'unstarted'].includes(state) && seconds >= options.maxSeconds),
@@ -179,7 +179,7 @@ const reportDoubts = ({ lifecycle: { doubts = [] }, options, report }: Context):
             messages[first.because].fix,
             first.because === 'left-hanging' ? undefined : first.position,
           ),
-          ...stepsToCancel(all),
+          ...stepsToEndHangs(all, facts),
         ],
       },
     )

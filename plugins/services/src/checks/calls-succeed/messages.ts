@@ -96,7 +96,7 @@ export const messages = {
     impact: 'It has not run for {age}, and does not start again by itself.',
     fix: [
       {
-        text: 'Fix the cause of the error. Then start the loop again, for example by repeating its last call:',
+        text: 'Fix the cause of the error. Then start the loop again, for example with a new run of its last call. This repeats every step of that call, also a payment:',
         command: restate('invocations', 'restart-as-new', '--yes', '{example}'),
       },
       ifIntended,

@@ -1,7 +1,9 @@
 import type { ActionText, Fact } from '@restate-preflight/core'
-import { changeCalls, type HandlerOutage, restate } from '@restate-preflight/core/helpers'
+import { type CallQuery, changeCalls, type HandlerOutage, restate } from '@restate-preflight/core/helpers'
 import type { CallOutcomes, CallPosition, FailingCalls } from '@restate-preflight/core/model'
-import { handlerKey } from '../../calls.ts'
+import { handlerKey, handlerOf } from '../../calls.ts'
+import type { FailureFacts } from '../../failures.ts'
+import { asOptional } from '../../steps.ts'
 
 /** What helps calls that are late at this position; nothing if the position does not show it. */
 export const remedyAt = (position: CallPosition | undefined): readonly ActionText[] => {
@@ -52,23 +54,54 @@ const limits: Readonly<Record<string, string>> = {
   'limit-key-concurrency': 'the concurrency of this rule',
 }
 
-/** The last resort for calls that hang. The calls in a queue behind them are left alone, and start afterwards. */
-export const stepsToCancel = (
-  handlers: readonly Pick<HandlerOutage, 'service' | 'handler' | 'hangingSince'>[],
-): readonly ActionText[] =>
-  handlers.flatMap(({ service, handler, hangingSince: idleSince }) =>
+type Hanging = Pick<
+  HandlerOutage,
+  'service' | 'handler' | 'hangingSince' | 'hangingCalls' | 'position' | 'isSlow'
+>
+
+/** The last resorts for calls that hang. The calls in a queue behind them are left alone, and start afterwards. */
+export const stepsToEndHangs = (
+  handlers: readonly Hanging[],
+  { invocations, services }: FailureFacts,
+): readonly ActionText[] => {
+  const hangsOf = ({ service, handler, hangingSince: idleSince }: Hanging): CallQuery | undefined =>
     idleSince === undefined
-      ? []
+      ? undefined
       : {
-          text: 'If the calls that hang can never end, cancel them. Their callers get an error, and their steps are not undone:',
-          command: changeCalls('cancel', {
-            places: [{ service, handler }],
-            statuses: ['running', 'suspended'],
-            idleSince,
-          }),
-          optional: true,
-        },
-  )
+          places: [{ service, handler }],
+          statuses: ['running', 'suspended'],
+          idleSince,
+          asOf: invocations.now,
+        }
+  const cancels = handlers.flatMap((one) => {
+    const [calls, count] = [hangsOf(one), one.hangingCalls]
+    if (calls === undefined) return []
+    const named =
+      count === 1
+        ? 'the call that hangs'
+        : count === undefined
+          ? 'the calls that hang'
+          : `the ${count} calls that hang`
+    return {
+      text: `If ${named} can never end, cancel ${count === 1 ? 'it' : 'them'}. Callers get an error, and steps are not undone:`,
+      command: changeCalls('cancel', calls),
+    }
+  })
+  // A cancellation only reaches a call that waits for Restate, so it may leave a key locked.
+  const kills = handlers.flatMap((one) => {
+    const { position, isSlow } = one
+    const holder = position?.kind === 'key' && isSlow !== true ? position.awaitedCall : undefined
+    const all = handlerOf(services, one)?.kind === 'exclusive' ? hangsOf(one) : undefined
+    const calls = all ?? (holder === undefined ? undefined : { ids: [holder] })
+    if (calls === undefined) return []
+    const isOne = all === undefined || one.hangingCalls === 1
+    return {
+      text: `As a last resort, ${isOne ? 'free the key: kill the call that holds it' : 'free the keys: kill the calls that hang'}. Callers get an error, no cleanup runs, and the state can stay half updated:`,
+      command: changeCalls('kill', calls),
+    }
+  })
+  return asOptional([...cancels, ...kills])
+}
 
 /** Until a call has succeeded, nothing shows whether a handler throws its errors on purpose. */
 export const stepForFirstPolls = (

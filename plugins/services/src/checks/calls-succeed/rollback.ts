@@ -51,7 +51,6 @@ export const stepsToRollBack = (
   const repair = stepsToRepair(
     rollback.way === 'any-address' ? { ...rollback, way: 'same-address' } : rollback,
     seen,
-    version,
   )
   // After the registration, the repair is the main step of the next finding.
   return [

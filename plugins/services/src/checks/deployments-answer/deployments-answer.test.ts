@@ -1,7 +1,15 @@
 import { facts } from '@restate-preflight/core'
 import { failingCalls } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
-import { afterFix, succeededAgo, withCart, withFailing, withGroups } from '../../../test/with-services.ts'
+import {
+  afterFix,
+  moving,
+  now,
+  succeededAgo,
+  withCart,
+  withFailing,
+  withGroups,
+} from '../../../test/with-services.ts'
 import { deploymentsAnswer } from './deployments-answer.ts'
 
 const refused = failingCalls({ code: 'RT0010', reason: 'connection refused', deployment: null })
@@ -50,10 +58,21 @@ checkTester(deploymentsAnswer, {
           severity: 'medium',
           commands: [
             'restate-preflight calls {target}',
-            'restate-preflight calls Cart/add --deployment dp_0 --failing --status invoked --without-steps --before 2026-01-01T00:00:20.000Z --ids | xargs -rn1 -P4 restate -y invocations resume --deployment latest',
+            ...moving(
+              {
+                places: [{ ...refused, deployment: 'dp_0' }],
+                failing: true,
+                withError: true,
+                statuses: ['ready', 'backing-off'],
+                withoutSteps: true,
+                asOf: now,
+              },
+              '--status paused --without-steps',
+            ),
             'restate -y invocations pause inv_1',
             'restate -y invocations resume --deployment latest inv_1',
             'restate -y invocations resume inv_1',
+            'restate-preflight calls Cart/add --failing --ids',
             'restate -y invocations kill inv_1',
           ],
         },

@@ -32,7 +32,6 @@ checkTester(deploymentsRegistered, {
           data: { deployment: 'dp_gone' },
           commands: [
             'restate invocations list --deployment {deployment}',
-            changing({ resumeOn: 'latest' }, { ...asleep, withoutSteps: true }),
             changing({ resumeOn: 'latest' }, asleep),
             changing('kill', { places: asleep.places }),
           ],

@@ -9,7 +9,7 @@ import {
   servicesOf,
   standstillsOf,
 } from '../../calls.ts'
-import { chosen, stepToKill } from '../../steps.ts'
+import { chosen, haveSteps, stepToKill } from '../../steps.ts'
 
 const details = 'Deployment: {deployment}. Restate fails these calls with RT0011 when they continue.'
 const impact = '{waiting}, the oldest for {age}. Calls to the same keys wait behind them.'
@@ -58,7 +58,7 @@ export const deploymentsRegistered = defineCheck({
       const calls = chosen(all, { places, ...(isResting && { statuses: ['paused', 'suspended'] }) })
       const toKeep = isGone(first.service)
         ? [register]
-        : stepsToMoveSafely(calls.named, calls.query, undefined, calls.selection)
+        : stepsToMoveSafely(calls.named, calls.query, undefined, calls.selection, haveSteps(all, services))
       report(
         isGone(first.service) ? 'service-removed' : 'removed',
         {
