@@ -73,7 +73,8 @@ const proofs = {
     command: `${source} proofs/replay.ts`,
   },
   rollback: {
-    about: 'rolls back 200 changed handlers, and compares the effects and the result of each call',
+    about:
+      'rolls back 200 changed handlers, and compares the effects and the result of each call (needs Python)',
     needs: ['cli', 'binaries'],
     command: `${source} proofs/rollback.ts`,
   },

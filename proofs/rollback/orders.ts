@@ -12,17 +12,23 @@ export interface Placed extends Order {
 export const placeOrders = async (
   developer: Developer,
   pairs: readonly Pair[],
+  prefix: string,
   round: string,
 ): Promise<readonly Placed[]> => {
   const placed: Placed[] = []
   for (const [index, pair] of pairs.entries()) {
-    const input = { key: `${round}-${index}`, pair }
-    const target = pair.service === 'Plain' ? pair.service : `${pair.service}/${input.key}`
-    if (pair.service !== 'Plain') await developer.call(`${target}/fill`)
+    const input = { key: `${prefix}-${round}-${index}`, pair }
+    const target = prefix + (pair.service === 'Plain' ? pair.service : `${pair.service}/${input.key}`)
+    // The calls of a key run in the order of their arrival.
+    if (pair.service !== 'Plain') await developer.send(`${target}/fill`)
     placed.push({ ...input, id: await developer.send(`${target}/${handlerOf(pair)}`, { input }) })
   }
   return placed
 }
+
+/** The condition in SQL for the calls of these orders. */
+export const among = (orders: readonly { readonly id: string }[]): string =>
+  `id IN ('${orders.map(({ id }) => id).join("', '")}')`
 
 /** The result, the effects and the state of each order; undefined while its call is open. One-way calls have no order, so the effects are sorted. */
 export const readOutcomes = async (
@@ -32,9 +38,10 @@ export const readOutcomes = async (
 ): Promise<readonly (string | undefined)[]> => {
   const ended = await developer.sql<{ id: string; result?: string }>(
     `SELECT id, coalesce(completion_failure, entry_json) AS result FROM sys_invocation_status
-      LEFT JOIN (SELECT id AS owner, entry_json FROM sys_journal WHERE entry_type = 'Command: Output') ON owner = id WHERE status = 'completed'`,
+      LEFT JOIN (SELECT id AS owner, entry_json FROM sys_journal WHERE ${among(orders)} AND entry_type = 'Command: Output') ON owner = id
+      WHERE ${among(orders)} AND status = 'completed'`,
   )
-  await allEnd(developer, "target_service_name = 'Bank'")
+  await allEnd(developer, `invoked_by_${among(orders)} AND target_service_name = 'Bank'`)
   const state = await developer.sql<{ owner: string; value: string }>(
     'SELECT service_key AS owner, value_utf8 AS value FROM state ORDER BY key',
   )
@@ -53,7 +60,7 @@ export const readOutcomes = async (
 }
 
 /** Waits until no call that meets the condition is open. */
-export const allEnd = (developer: Developer, condition = 'true'): Promise<unknown> =>
+export const allEnd = (developer: Developer, condition: string): Promise<unknown> =>
   until('the calls have ended', async () => {
     const open = await developer.sql(
       `SELECT id FROM sys_invocation_status WHERE status <> 'completed' AND ${condition}`,

@@ -15,8 +15,11 @@ export interface Step {
   readonly effect: number
 }
 
-/** `flickers` also throws before earlier steps in some attempts, so its call can take a step during the rollback. */
+/** `flickers` also throws before earlier steps in some attempts. */
 const faults = ['throws', 'throws', 'step-throws', 'flickers', 'hangs', 'step-hangs'] as const
+
+/** The faults of calls that have only read state. `is-busy` throws until the rollback has listed its call, which then takes a step, and throws again. */
+const earlyFaults = ['is-busy', 'hangs', 'step-hangs'] as const
 
 /** Two versions of a handler. */
 export interface Pair {
@@ -25,11 +28,11 @@ export interface Pair {
   readonly old: readonly Step[]
   readonly release: readonly Step[]
   /** How the release fails, and after how many steps. A step can only fail if it is a run, so the fault otherwise comes before it. */
-  readonly fault: (typeof faults)[number]
+  readonly fault: (typeof faults | typeof earlyFaults)[number]
   readonly at: number
 }
 
-/** Each service, change and fault comes in turn. */
+/** Each service, change and fault comes in turn. Every sixth pair fails before its first step. */
 export const pairsOf = (count: number, random: Random): readonly Pair[] => {
   const nextService = dealer(['Plain', 'Eager', 'Lazy'] as const, random)
   const [nextChange, nextFault] = [dealer(Object.entries(changes), random), dealer(faults, random)]
@@ -37,7 +40,29 @@ export const pairsOf = (count: number, random: Random): readonly Pair[] => {
   const nextKind = dealer([...stateless, ...reads, 'set', 'set'] as const, random)
   let effects = 0
   const step = (kind: Step['kind']): Step => ({ kind, name: `s${++effects}`, effect: effects })
+  const nextEarlyFault = dealer(earlyFaults, random)
+  // Their journals look harmless. The release begins with a new step, which the old code would take for its own.
+  const early = (): Pair => {
+    const [fault, head] = [
+      nextEarlyFault(),
+      Array.from({ length: between(random, 1, 2) }, nextRead).map(step),
+    ]
+    const tail = [step('run'), step('run')]
+    const [old, release] = [
+      [...head, ...tail],
+      [...head, step('run'), ...tail],
+    ]
+    return {
+      service: 'Lazy',
+      change: 'added',
+      old,
+      release,
+      fault,
+      at: head.length + Number(fault === 'is-busy'),
+    }
+  }
   return Array.from({ length: count }, (_, index) => {
+    if (index % 6 === 5) return early()
     const [service, [change, apply], fault] = [nextService(), nextChange(), nextFault()]
     // Restate notices most changes. So every third pair has only runs without names, and fails after its change.
     const isAlike = index % 3 === 0

@@ -83,6 +83,14 @@ const jdk = (version: number): string => {
 
 const newestPython = '1.5.5'
 
+/** The command of the Python service of the proof `rollback`. It only installs what that imports. */
+export const buildLedger = async (): Promise<Command> => {
+  const [$, home] = [shellIn('python'), join(cache, `ledger-${newestPython}`)]
+  await $`python3 -m venv ${home}`
+  await $`${home}/bin/pip install --no-compile --constraint requirements.txt hypercorn restate-sdk==${newestPython}`
+  return [`${home}/bin/python`, join(sources, 'python', 'ledger.py')]
+}
+
 /** The services of the proof of the recipes. */
 export const carts = {
   typescript: async (): Promise<Command> => [
