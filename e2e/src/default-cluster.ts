@@ -51,6 +51,7 @@ const table = (name: string, host = 2) =>
 const prod = { [config]: table('prod') + table('test', 3), [selected]: 'prod' }
 const login = `e30.${Buffer.from('{"exp":4000000000}').toString('base64url')}.c2ln`
 const cloud = `[global.cloud]\naccess_token = "${login}"\n[prod]\nenvironment_type = "cloud"\nadmin_base_url = "https://127.0.0.4:9070"`
+const urlLine = (host: number) => `RESTATE_ADMIN_URL=http://127.0.0.${host}:9070`
 
 const ways: Readonly<Record<string, readonly [variables: Texts, files: Texts]>> = {
   nothing: [{}, {}],
@@ -60,6 +61,12 @@ const ways: Readonly<Record<string, readonly [variables: Texts, files: Texts]>> 
   'the table global': [{}, { ...prod, [config]: table('prod') + table('global', 3) }],
   'the table default': [{}, { ...prod, [config]: table('default', 3) }],
   'a .env file': [{}, { '.env': 'RESTATE_ADMIN_URL=http://127.0.0.3:9070\nRESTATE_AUTH_TOKEN=of-file' }],
+  'a variable twice in .env': [{}, { '.env': `${urlLine(3)}\n${urlLine(2)}\n` }],
+  'an invalid line in .env': [{}, { ...prod, '.env': `GREETING=hello world\n${urlLine(3)}\n` }],
+  'references in .env': [
+    { NET: '127.0' },
+    { '.env': `HOST=3\nRESTATE_HOST="\${NET}.0.\${HOST}" # qa\nHOST=2\nRESTATE_AUTH_TOKEN='$HOST'$HOST#1\n` },
+  ],
   RESTATE_ENVIRONMENT: [{ RESTATE_ENVIRONMENT: 'test' }, prod],
   RESTATE_HOST: [
     { RESTATE_HOST: '127.0.0.4', RESTATE_HOST_SCHEME: 'https', RESTATE_AUTH_TOKEN: 'key' },
@@ -119,7 +126,7 @@ await run('config init')
 for (const line of [
   gate,
   'status',
-  'wait --for serving',
+  'gate pre-deploy --wait 1m -- true',
   'calls',
   'capture -o a.json.gz',
   'diff a.json.gz @',
@@ -134,11 +141,16 @@ await until(
 ending.abort()
 note('commands', 'serve', await serving)
 
+for (const line of ['wait --for serving --timeout 2s', 'gate --wait 2s -- true', 'check -o nagios'])
+  note('nodeDown', line, await run(line))
+const unclear = await shellWith({}, { '.env': `A=1  # it's\n${urlLine(3)}\n` })
+
 const portOf = (url: string) => new URL(url).port
 const relay = createRelay((socket) =>
   pipeline(socket, connect(Number(portOf(node.address)), '127.0.0.1'), socket, () => undefined),
 )
 await once(relay.unref().listen(5122, '127.0.0.1'), 'listening')
+note('local', 'unclear .env', await unclear(gate))
 note('local', 'both work', await run(gate))
 const ofNodes = 'gate health/node-alive -- true'
 note('local', 'both answer', await run(ofNodes))

@@ -10,7 +10,7 @@ type Results = Readonly<
 
 // Skipped only without a network namespace or a packet filter, and never with CI=true.
 describe.skipIf(skippedFor(whyNoCuts()))('if no cluster is named', () => {
-  let seen: Readonly<Record<'restate' | 'check' | 'commands' | 'local' | 'loss', Results>>
+  let seen: Readonly<Record<'restate' | 'check' | 'commands' | 'nodeDown' | 'local' | 'loss', Results>>
   const prod = '127.0.0.2 Bearer of-prod'
   const containing = (text: string) => expect.stringContaining(text) as string
 
@@ -23,7 +23,7 @@ describe.skipIf(skippedFor(whyNoCuts()))('if no cluster is named', () => {
   }, 400_000)
 
   it("check reads the same cluster as Restate's CLI, with the same token", () => {
-    expect(Object.keys(seen.restate)).toHaveLength(13)
+    expect(Object.keys(seen.restate)).toHaveLength(16)
     for (const [way, { reached, text }] of Object.entries(seen.restate)) {
       expect.soft(reached, `${way}: ${text}`).not.toBe('')
       expect.soft(seen.check[way], way).toMatchObject({ exitCode: 0, reached })
@@ -36,8 +36,18 @@ describe.skipIf(skippedFor(whyNoCuts()))('if no cluster is named', () => {
       expect.soft(result, `${line}: ${result.text}`).toMatchObject({ exitCode: 0, reached: prod })
   })
 
+  it('commands that wait for the local node or monitor it keep it while it is down', () => {
+    const ofNode = { reached: '', text: containing('add --admin-url http://127.0.0.2:9070') }
+    expect(seen.nodeDown).toMatchObject({
+      'wait --for serving --timeout 2s': { exitCode: 4, ...ofNode },
+      'gate --wait 2s -- true': { exitCode: 3, ...ofNode },
+      'check -o nagios': { exitCode: 3, ...ofNode },
+    })
+  })
+
   it('a local node is still read, and the gate needs both clusters', () => {
     expect(seen.local).toMatchObject({
+      'unclear .env': { exitCode: 2, reached: '', text: containing('line 1 is unclear') },
       'both work': { exitCode: 0, reached: prod },
       'both answer': { exitCode: 0, reached: prod },
       'gate health/node-alive -- true': {

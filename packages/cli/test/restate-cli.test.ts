@@ -97,6 +97,25 @@ describe('a command about deployments', () => {
     },
   )
 
+  // The expected hosts are those that `restate whoami` 1.7.12 prints.
+  it.each([
+    ['RESTATE_HOST=a\nRESTATE_HOST=b\n', 'a'],
+    ['A=a\nA=b\nRESTATE_HOST=${A}${B}\nB=c\n', 'a'],
+    ['A=a\nA_B=b\nRESTATE_HOST=$A_B\n', 'a_B'],
+    ["KEY=\"1\nRESTATE_HOST=b\n\"\nRESTATE_HOST='a' # it's ours\n", 'a'],
+    ['RESTATE_HOST=a\nB="open\n', 'a'],
+    ['GREETING=hello world\nRESTATE_HOST=a\n', '127.0.0.1'],
+    ['debug\nRESTATE_HOST=a\n', '127.0.0.1'],
+  ])('reads the .env file %j as the CLI does', (text, host) => {
+    expect(settingsIn(shellWith({}, { '.env': text })).adminUrl).toBe(`http://${host}:9070`)
+  })
+
+  it('refuses a .env file if a line that selects the cluster may be read differently', () => {
+    const text = 'A=1\nPASSWORD="s3cret$A"\nRESTATE_HOST=a\n'
+    expect(() => settingsIn(shellWith({}, { '.env': text }))).toThrow(/^(?!.*s3cret).*line 2 is unclear/)
+    expect(settingsIn(shellWith({ RESTATE_HOST: 'b' }, { '.env': text })).adminUrl).toBe('http://b:9070')
+  })
+
   it('refuses an environment without a URL', () => {
     expect(() => settingsIn(shellWith({ RESTATE_ENVIRONMENT: 'prd' }))).toThrow(
       '"prd" selected, but no admin_base_url',

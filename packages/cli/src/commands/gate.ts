@@ -181,7 +181,7 @@ export default class Gate extends PreflightCommand {
     const { flags, prepared, policy, waitMs } = options
     const startedMs = performance.now()
     const { elsewhere, ...settings }: ChosenSettings =
-      flags.from === undefined ? await withTargetFor(prepared.plan, given) : given
+      flags.from === undefined ? await withTargetFor(prepared.plan, given, { waits: waitMs !== null }) : given
     const report = await this.check(loaded, settings, options)
     if (elsewhere === undefined || !report.gate.passed) return { report, settings }
     const leftMs = Math.round((waitMs ?? 0) - (performance.now() - startedMs))

@@ -71,7 +71,8 @@ Exit codes: 0 all conditions are met, 4 timed out, or waiting cannot help until 
   override async run(): Promise<void> {
     const { flags } = await this.parse(Wait)
     const loaded = await this.readConfig(flags)
-    const settings = await withLocalNode(withDefaultTimeouts(this.settingsFrom(loaded, flags), waitDefaults))
+    const given = withDefaultTimeouts(this.settingsFrom(loaded, flags), waitDefaults)
+    const settings = await withLocalNode(given, { evenIfDown: true })
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
     const holdMs = durationOf('hold', flags.hold, '10s') ?? 0
     const words = [...new Set(flags.for.flatMap((value) => value.split(',')))]

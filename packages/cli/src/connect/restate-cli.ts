@@ -5,11 +5,11 @@
 
 import { readFileSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { dirname, join, resolve } from 'node:path'
-import { parseEnv } from 'node:util'
+import { basename, dirname, join, resolve } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
 import { codeOf, fileProblem } from '@restate-preflight/core/host'
 import { getStaticTOMLValue, ParseError, parseTOML } from 'toml-eslint-parser'
+import { readDotenv } from './dotenv.ts'
 
 /** The Admin API and the token that `restate` uses without further arguments. */
 export interface RestateCli {
@@ -88,28 +88,29 @@ export const adminUrlIn = (env: Shell['env']): string | undefined => {
 
 const localUrl = 'http://127.0.0.1:9070'
 
+/** Whether the CLI may well use a cluster despite this error of `restateCliIn`. After the other errors, it fails too. */
+export const isAboutDotenv = ({ target }: PreflightError): boolean => basename(target ?? '') === '.env'
+
 /** Variables of the process have priority over those in `.env`. Empty ones are left out. */
 const variablesIn = ({ env, cwd }: Shell): Shell['env'] => {
-  const ofFile = parseEnv(nearestDotenv(cwd) ?? '')
-  const expanded = Object.entries(ofFile).map(([name, value = '']) => [
-    name,
-    value.replaceAll(/\$\{(\w+)\}|\$(\w+)/g, (_, braced?: string, plain?: string) => {
-      const other = braced ?? plain ?? ''
-      return env[other] ?? ofFile[other] ?? ''
-    }),
-  ])
-  return Object.fromEntries(
-    [...expanded, ...Object.entries(env)].filter(([, value]) => (value ?? '') !== ''),
-  ) as Shell['env']
+  const { file = '', text = '' } = nearestDotenv(cwd) ?? {}
+  const { variables, unread } = readDotenv(text, env)
+  const unreadNames = unread?.text.replaceAll(/^\s*#.*/gm, '').match(selectingNames) ?? []
+  if (unread !== null && unreadNames.some((name) => variables[name] === undefined))
+    throw unusable(file, `the meaning of line ${unread.line} is unclear. Simplify its quotes and its comment`)
+  return Object.fromEntries(Object.entries(variables).filter(([, value]) => (value ?? '') !== ''))
 }
 
+const selectingNames =
+  /\bRESTATE_(?:ADMIN_URL|AUTH_TOKEN|CLI_CONFIG(?:_HOME)?|ENVIRONMENT|HOST(?:_SCHEME)?)\b/g
+
 /** The CLI ignores a `.env` file that it cannot read. */
-const nearestDotenv = (folder: string): string | undefined => {
+const nearestDotenv = (folder: string): { readonly file: string; readonly text: string } | undefined => {
   try {
-    return (
-      textOf(join(folder, '.env')) ??
-      (dirname(folder) === folder ? undefined : nearestDotenv(dirname(folder)))
-    )
+    const file = join(folder, '.env')
+    const text = textOf(file)
+    if (text !== undefined) return { file, text }
+    return dirname(folder) === folder ? undefined : nearestDotenv(dirname(folder))
   } catch {
     return undefined
   }

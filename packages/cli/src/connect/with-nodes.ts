@@ -7,6 +7,7 @@ import type { Plan } from '@restate-preflight/engine'
 import { printable } from '@restate-preflight/reporters/formats'
 import { ownShell } from './admin-token.ts'
 import { forDeployments, ofRestateCli, unlessNamed } from './for-deployments.ts'
+import { isAboutDotenv } from './restate-cli.ts'
 
 /** The settings for the cluster that a command reads. */
 export interface ChosenSettings extends Settings {
@@ -52,19 +53,30 @@ const withoutNodeChecks = (settings: Settings): Settings => ({
  * The settings for a run of these checks. Only the nodes can show whether one of them may stop.
  * @throws PreflightError RP1047
  */
-export const withTargetFor = async ({ planned }: Plan, settings: Settings): Promise<ChosenSettings> => {
+export const withTargetFor = async (
+  { planned }: Plan,
+  settings: Settings,
+  { waits = false }: { readonly waits?: boolean } = {},
+): Promise<ChosenSettings> => {
   const checks = planned.map(({ check }) => check)
   const isAboutNodes = !checks.some(isAboutServices) && collectorsOf(checks).length === 0
-  return isForMaintenance(settings) || (isAboutNodes && clusterOfCli(settings) !== null)
-    ? withNodes(settings)
-    : withLocalNode(settings)
+  if (isForMaintenance(settings) || (isAboutNodes && clusterOfCli(settings) !== null))
+    return withNodes(settings)
+  const waitsForNode = waits && settings.gate !== 'pre-deploy' && !checks.every(isAboutServices)
+  const monitors = settings.output.some((output) => /^nagios(?:=|$)/.test(output))
+  return withLocalNode(settings, { evenIfDown: waitsForNode || monitors })
 }
 
 /**
  * The settings for a command that can read the nodes or the Admin API. If they name no cluster, it reads the local node if there is one, and
  * otherwise the cluster of Restate's CLI. Only `RESTATE_ADMIN_URL` has priority over the local node.
+ *
+ * A command that waits for a node or monitors it needs `evenIfDown`. Otherwise, another cluster would answer for a node that restarts.
  */
-export const withLocalNode = async (settings: Settings): Promise<ChosenSettings> => {
+export const withLocalNode = async (
+  settings: Settings,
+  { evenIfDown = false }: { readonly evenIfDown?: boolean } = {},
+): Promise<ChosenSettings> => {
   const ofCli = clusterOfCli(settings)
   if (ofCli === null || (isFromShell(settings) && !isLocal(ofCli))) return settings
   const local = { ...settings, addresses: [localNode] }
@@ -74,12 +86,13 @@ export const withLocalNode = async (settings: Settings): Promise<ChosenSettings>
     return !hasNode && (isFromShell(settings) || (await isListening(localPorts.admin, settings)))
       ? ofCli
       : local
+  const readsNode = hasNode || evenIfDown
   notify(
-    hasNode
+    readsNode
       ? `Reading ${localNode}, but Restate's CLI uses ${urlOf(ofCli)}. For that cluster, add --admin-url ${shellWord(urlOf(ofCli))}`
       : `Reading ${urlOf(ofCli)}, as Restate's CLI does. For a node on this machine, add -s localhost`,
   )
-  return hasNode ? { ...local, elsewhere: ofCli } : ofCli
+  return readsNode ? { ...local, elsewhere: ofCli } : ofCli
 }
 
 /** Chooses once for `serve`, so that it does not turn to another cluster if its configuration is loaded again while the node is down. */
@@ -101,7 +114,7 @@ const clusterOfCli = (settings: Settings): Settings | null => {
     const ofCli = forDeployments(settings, ownShell())
     return ofCli === settings ? null : ofCli
   } catch (error) {
-    if (!PreflightError.is(error)) throw error
+    if (!PreflightError.is(error) || isAboutDotenv(error)) throw error
     notify(`Reading ${localNode}. ${error.message}`)
     return null
   }
