@@ -74,7 +74,11 @@ describe('can-i configure', () => {
     const resource = (replicas: number, config = '') =>
       `kind: RestateCluster\nspec:\n  cluster: { autoProvision: ${replicas > 1} }\n  compute: { replicas: ${replicas} }\n  config: '${config}'`
     expect(await ask(resource(3))).toMatch(/^5 .* \(stdin\):4: each of the 3 replicas may provision/)
-    expect(await ask(resource(3, 'auto-provision = false'))).toMatch(/^0 .* The server was not started/)
+    const manual = 'auto-provision = false'
+    expect(await ask(resource(3, manual))).toMatch(/^5 .* the 3 replicas cannot find each other/)
+    // In a quoted text of YAML, an empty line is a line break.
+    const joining = `${manual}\n\n    metadata-client.addresses = ["http://restate-cluster:5122"]`
+    expect(await ask(resource(3, joining))).toMatch(/^0 .* The server was not started/)
     expect(await ask(resource(1))).toMatch(/^0 /)
     expect(await ask(resource(1, 'worker.snapshots.destination = "file:///snap"'))).toMatch(
       /^5 .* refused at the start/,

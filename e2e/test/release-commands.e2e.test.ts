@@ -7,15 +7,19 @@ import { release } from '../src/release.ts'
 
 const env = { ALERTS_TOKEN: 'any', PATH: `${dirname(serverBinary('1.8.1'))}:${process.env['PATH']}` }
 
-/**
- * 0.1.1 answered yes, but these files combine etcd with the default roles, and `configure-start` shows that such a server exits. With the roles
- * that the recorded node had, the result of 0.1.1 still holds.
- */
-const corrected = [
-  'can-i configure compose.yaml --from snapshot-healthy.json',
-  'can-i configure restate.service',
-]
-const roles = 'RESTATE_ROLES=["http-ingress","admin","worker","log-server"]'
+const roles = ['metadata-server', 'RESTATE_ROLES=["http-ingress","admin","worker","log-server"]'] as const
+
+/** Wrong answers of earlier releases: what the refusal names now, and the setting with which the earlier result still holds. */
+const corrected = new Map<string, readonly [named: string, setting: string]>([
+  // These files combine etcd with the default roles, and `configure-start` shows that such a server exits.
+  ['can-i configure compose.yaml --from snapshot-healthy.json', roles],
+  ['can-i configure restate.service', roles],
+  // Without metadata addresses, two of the three replicas never join.
+  [
+    'can-i configure statefulset.yaml -e manual.env',
+    ['metadata-client.addresses', 'RESTATE_METADATA_CLIENT__ADDRESSES=["http://restate:5122"]'],
+  ],
+])
 
 describe.each([
   ['44f0dd9b', 21, '--config own.yaml --from snapshot-handler-fails.json'],
@@ -43,13 +47,11 @@ describe.each([
   })
 
   it.for(table.map((row) => row.slice(1)))('%s exits with %s', async ([line = '', code, shown = '']) => {
-    if (corrected.includes(line)) {
-      expect(await run(line)).toMatchObject({
-        exitCode: 5,
-        stdout: expect.stringContaining('metadata-server'),
-      })
-      files.write('roles.env', roles)
-      line += ' -e roles.env'
+    const [named, setting = ''] = corrected.get(line) ?? []
+    if (named !== undefined) {
+      expect(await run(line)).toMatchObject({ exitCode: 5, stdout: expect.stringContaining(named) })
+      files.write('corrected.env', setting)
+      line += ' -e corrected.env'
     }
     const { exitCode, stdout, stderr } = await run(line)
     expect(`${stdout} ${stderr}`.replaceAll(/\s+/g, ' ')).toContain(shown)

@@ -8,6 +8,7 @@ export {
   openThePorts,
   operatorResourceOf,
   type ResourceName,
+  stepsToInspect,
   stepToDescribe,
   whyNotReady,
 } from './advice/operator.ts'

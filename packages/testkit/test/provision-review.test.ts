@@ -144,6 +144,7 @@ describe('the review before provisioning', () => {
         kubernetes: { context: 'own', namespace: 'shop', statefulSet: 'restate' },
       })
       expect(nextSteps.map(actionText).join().includes('restatectl provision')).toBe(isReady)
+      expect(nextSteps.at(-1)?.command).toBe(`restate-preflight ${isReady ? 'wait --for serving' : 'status'}`)
     },
   )
 

@@ -7,6 +7,12 @@ export const nodeIsDown = (node: string): Cause => ({
   target: { kind: 'node', id: node },
 })
 
+/** The node runs, but does not find its cluster. */
+export const hasNotJoined = (node: string): Cause => ({
+  check: 'provisioning/nodes-find-their-cluster',
+  target: { kind: 'node', id: node },
+})
+
 /** The clock of the node differs so much from the others that gossip is ignored. */
 export const clockIsWrong = (node: string): Cause => ({
   check: 'health/clocks-agree',

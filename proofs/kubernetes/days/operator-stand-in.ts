@@ -53,17 +53,39 @@ export const patchCluster = async (stage: Stage, spec: Partial<ClusterSpec>): Pr
 /** Applies the `RestateDeployment` of this service. It is only registered while the `RestateCluster` is Ready. */
 export const release = async (stage: Stage, service: CounterService): Promise<void> => {
   const isReady = (await storedCluster(stage)).status?.conditions[0]?.status === 'True'
-  if (isReady) await register(service)
-  const ready = isReady
-    ? { status: 'True', reason: 'Deployed' }
-    : { status: 'False', reason: 'ClusterNotReady' }
+  if (!isReady) return applyDeployment(stage, { status: 'False', reason: 'ClusterNotReady', message: '' })
+  await register(service)
+  await applyDeployment(stage, { status: 'True', reason: 'Deployed', message: '' })
+}
+
+/** A version that Restate refuses to register, such as one that turns a service into an object. */
+export const releaseRefused = (stage: Stage): Promise<void> =>
+  applyDeployment(stage, {
+    status: 'False',
+    reason: 'AdminCallRejected',
+    message: 'Restate admin API call failed (409 Conflict): {"restate_code":"META0006"}',
+  })
+
+/** A version whose pod prints this text and exits. The pod is deleted with the result. */
+export const releaseCrashing = async (stage: Stage, text: string): Promise<AsyncDisposable> => {
+  const container = { name: 'counter', image: operatorImage.name, args: [`--${text}`] }
+  const metadata = { name: 'counter', namespace, labels: { app: 'counter' } }
+  await stage.kubernetes.apply([
+    { apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers: [container] } },
+  ])
+  await applyDeployment(stage, { status: 'False', reason: 'ReplicaSetPodNotReady', message: '' })
+  return { [Symbol.asyncDispose]: async () => void (await stage.kubectl('delete', 'pod/counter')) }
+}
+
+const applyDeployment = async (stage: Stage, ready: Readiness): Promise<void> => {
+  const conditions = [{ type: 'Ready', ...ready, lastTransitionTime: new Date().toISOString() }]
   await stage.kubernetes.apply([
     {
       apiVersion: 'restate.dev/v1beta1',
       kind: 'RestateDeployment',
       metadata: { name: 'counter', namespace },
       spec: { restate: { register: { cluster: namespace } } },
-      status: { conditions: [{ type: 'Ready', ...ready, lastTransitionTime: new Date().toISOString() }] },
+      status: { labelSelector: 'app=counter', conditions },
     },
   ])
 }
@@ -113,7 +135,7 @@ const readinessOfPods = async (stage: Stage, { compute }: ClusterSpec): Promise<
   )
   const message = `${ready} of ${compute.replicas} pods are ready`
   return ready === compute.replicas
-    ? { status: 'True', reason: 'Provisioned', message }
+    ? { status: 'True', reason: 'Reconciled', message }
     : { status: 'False', reason: 'StatefulSetPodNotReady', message }
 }
 

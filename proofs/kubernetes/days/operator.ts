@@ -18,6 +18,8 @@ import {
   patchCluster,
   reconcile,
   release,
+  releaseCrashing,
+  releaseRefused,
   retryMs,
 } from './operator-stand-in.ts'
 
@@ -31,6 +33,8 @@ export const operatorObjects: Day = async (stage, service) => {
   assert.equal((await reconcile(stage)).status, 'True')
   await release(stage, service)
   await assertAllIsRead(stage)
+  await explainFailedReleases(stage)
+  await release(stage, service)
 
   // As in the guide, the chart comes first, so that it guards the restart that opens the ports.
   await installChartWith(stage, 'serve.persistence.enabled=false,guard.failurePolicy=Fail')
@@ -61,6 +65,24 @@ export const operatorObjects: Day = async (stage, service) => {
   await stage.shell(cleanUp)
   assert.equal(await leftovers(), '')
   return `new network peers: ${summaryOf(outcome).trim()}`
+}
+
+/** `verify` quotes a refusal while it waits, and the steps of `check` lead to the log of a pod that crashes. */
+const explainFailedReleases = async (stage: Stage): Promise<void> => {
+  await releaseRefused(stage)
+  const { all } = await stage.shell(`restate-preflight verify --wait 3s -n ${namespace} || true`)
+  assert.match(all, /^Waiting up to .*AdminCallRejected.*409 Conflict/m)
+
+  await using _pod = await releaseCrashing(stage, 'crashes-at-start')
+  const { stdout } = await stage.shell(
+    `restate-preflight check services/operator-ready -n ${namespace} -o json || true`,
+  )
+  const commands = (JSON.parse(stdout) as Report).findings[0]?.actions.flatMap(({ command }) => command ?? [])
+  await until('the steps show why the pod crashes', async () =>
+    /unexpected argument '--crashes-at-start'/.test(
+      (await stage.shell(`${commands?.join('; ')} || true`)).all,
+    ),
+  )
 }
 
 const withPeersOfGuide = async (stage: Stage): Promise<ClusterSpec> => {

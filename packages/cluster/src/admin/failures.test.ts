@@ -32,6 +32,7 @@ describe('the kind of a failure', () => {
 
   it.each([
     ['RT0010', `${calling}h2 pool connection error: Connection refused (os error 111)`, 'unreachable'],
+    ['RT0010', `${calling}h2 pool connection error: connect timeout`, 'unreachable'],
     ['RT0010', `${calling}unable to reach the remote endpoint.`, 'unreachable'],
     ['RT0010', `${calling}h2 pool connection error: stream error received: refused stream`, 'broken'],
     ['RT0010', `${calling}h2 pool connection error: connection is closed`, 'broken'],

@@ -151,7 +151,7 @@ const kinds: readonly (readonly [code: string, text: RegExp, DeploymentFailure])
   ['RT0010', /reading the response body|stream error/, 'broken'],
   [
     'RT0010',
-    /unable to reach|connection refused|timed out|keep-alive timeout|unreachable|no route|dns|lookup|resolve|tls|certificate|dispatch failure/i,
+    /unable to reach|connection refused|timed out|(?:connect|keep-alive) timeout|unreachable|no route|dns|lookup|resolve|tls|certificate|dispatch failure/i,
     'unreachable',
   ],
   ['RT0010', /./, 'broken'],

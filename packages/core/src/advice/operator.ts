@@ -42,3 +42,15 @@ export const stepToDescribe = ({ kind, name, namespace }: ResourceName): ActionD
   text: `Read the conditions and events of the ${kind}:`,
   command: kubectl('describe', kind.toLowerCase(), name, ...(namespace === null ? [] : ['-n', namespace])),
 })
+
+/** Like `stepToDescribe`, but the steps lead to the pods if the operator waits for them. The condition does not say why they fail. */
+export const stepsToInspect = (resource: OperatorResource): readonly ActionDraft[] => {
+  const { reason, podSelector, namespace } = resource
+  if (podSelector === undefined || namespace === null || reason?.startsWith('ReplicaSetPod') !== true)
+    return [stepToDescribe(resource)]
+  const pods = ['-l', podSelector, '-n', namespace]
+  return [
+    { text: 'Read the state and the events of its pods:', command: kubectl('describe', 'pods', ...pods) },
+    { text: 'If they crash, read their logs:', command: kubectl('logs', ...pods, '--prefix', '--tail=30') },
+  ]
+}

@@ -46,15 +46,19 @@ export const reviewProvisioning = (snapshot: Snapshot): ProvisionReview => {
           ...fixes,
           {
             text: 'Then check again:',
-            command: preflight('status', '-s', snapshot.addresses.join(',')),
+            command: preflight('status', ...flagsFor(snapshot, snapshot.addresses)),
           },
         ]
-      : stepsToProvision(plan.plan)
+      : stepsToProvision(plan.plan, snapshot)
     ).map(toAction),
   }
 }
 
-const stepsToProvision = (plan: ProvisionPlan): readonly ActionText[] => [
+/** In Kubernetes, the namespace leads to all pods. An address would hide the others. */
+const flagsFor = ({ kubernetes }: Snapshot, addresses: readonly string[]): readonly string[] =>
+  kubernetes === undefined ? ['-s', addresses.join(',')] : []
+
+const stepsToProvision = (plan: ProvisionPlan, snapshot: Snapshot): readonly ActionText[] => [
   {
     text: 'Make sure that all nodes of the cluster answer, and that none of them was provisioned before. If nodes are missing, add their addresses with --address and run this command again.',
   },
@@ -67,7 +71,10 @@ const stepsToProvision = (plan: ProvisionPlan): readonly ActionText[] => [
     text: 'Provision the cluster once, on this node only. Its `default-num-partitions` applies permanently:',
     command: provisionCommand(plan),
   },
-  { text: 'Then wait:', command: preflight('wait', '--for', 'serving', '-s', plan.address) },
+  {
+    text: 'Then wait:',
+    command: preflight('wait', '--for', 'serving', ...flagsFor(snapshot, [plan.address])),
+  },
 ]
 
 /** Without node IDs, a node that was reached through several addresses is recognized by the addresses that it advertises. */

@@ -32,11 +32,13 @@ export interface OperatorResource {
   readonly name: string
   /** Null for a RestateCluster, which belongs to no namespace. */
   readonly namespace: string | null
-  /** `waiting` for `Ready=False` or no condition. `failed` for `Ready=Unknown`, which the operator sets after an error. */
+  /** `waiting` for `Ready=False` or no condition. `failed` after an error: `Ready=Unknown`, or a registration that Restate has refused. */
   readonly state: 'ready' | 'waiting' | 'failed'
   readonly reason: string | null
   /** The message of the condition. */
   readonly explanation: string | null
+  /** The labels of the pods of a RestateDeployment, as for `kubectl -l`. */
+  readonly podSelector?: string
   /** When it got this state. */
   readonly since: Instant
 }

@@ -1,11 +1,18 @@
 import { type ActionText, facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { notReadyText, operatorResourceOf, stepToDescribe } from '@restate-preflight/core/helpers'
-import type { Deployment } from '@restate-preflight/core/model'
+import {
+  notReadyText,
+  operatorResourceOf,
+  stepsToInspect,
+  stepToDescribe,
+} from '@restate-preflight/core/helpers'
+import type { Deployment, Instant } from '@restate-preflight/core/model'
 
 /** What may hold up a registration, and where to look. */
 export interface AwaitedRollout {
   readonly notes: readonly string[]
   readonly steps: readonly ActionText[]
+  /** Set if Restate has refused the version of the awaited RestateDeployment. The time since which that is not Ready. */
+  readonly refusedSince?: Instant
 }
 
 const maxResources = 3
@@ -27,14 +34,19 @@ export const awaitedRollout = (
           (kind === 'RestateCluster' || (name === own.name && namespace === own.namespace))),
     )
     .slice(0, maxResources)
-  const resource = unready[0] ?? own
-  return {
-    notes: unready.map(notReadyText),
-    steps: [
-      ...(resource === undefined ? [] : [stepToDescribe(resource)]),
-      own === undefined
-        ? 'Check the rollout. If it keeps its address and does not register by force, use --since without --wait.'
-        : 'If you have reverted the RestateDeployment, also change an annotation of its pods, so that it gets a new address.',
-    ],
+  const notes = unready.map(notReadyText)
+  const refused = unready.find(({ state, reason }) => state === 'failed' && reason === 'AdminCallRejected')
+  if (refused !== undefined && !isAny) {
+    const fix = `Correct what Restate has refused, and apply the RestateDeployment ${refused.name} again. Or revert it.`
+    return { notes, steps: [fix], refusedSince: refused.since }
   }
+  const steps: ActionText[] = []
+  if (unready[0] !== undefined) steps.push(...stepsToInspect(unready[0]))
+  else if (own !== undefined) steps.push(stepToDescribe(own))
+  steps.push(
+    own === undefined
+      ? 'Check the rollout. If it keeps its address and does not register by force, use --since without --wait.'
+      : 'If you have reverted the RestateDeployment, also change an annotation of its pods, so that it gets a new address.',
+  )
+  return { notes, steps }
 }

@@ -10,7 +10,7 @@ import {
   repeatUntil,
   shortList,
 } from '@restate-preflight/engine/parts'
-import { awaitedRollout } from './awaited-rollout.ts'
+import { type AwaitedRollout, awaitedRollout } from './awaited-rollout.ts'
 import { type ReleaseResult, unreadResult, unregisteredResult } from './judge-release.ts'
 import { releaseOf, type ServiceRelease } from './release.ts'
 
@@ -62,9 +62,9 @@ export const findingRelease = (
         const initial = valueOf(earlier, facts.deployments) === undefined ? snapshot : earlier
         return done({ first, initial, last: snapshot, found: releaseIn(snapshot, initial, question) })
       },
-    isDone: ({ found }) => 'deployment' in found,
+    isDone: (search) => 'deployment' in search.found || isRefused(search, question),
     untilMs: startedMs + (question.waitMs ?? 0),
-    progressOf: ({ found }, { leftMs }) => ({ because: 'because' in found ? found.because : '', leftMs }),
+    progressOf: ({ found }, { leftMs }) => ({ because: 'because' in found ? whyWaiting(found) : '', leftMs }),
   })
 
 const releaseIn = (snapshot: Snapshot, initial: Snapshot, question: ReleaseQuestion): Search['found'] => {
@@ -87,8 +87,24 @@ const releaseIn = (snapshot: Snapshot, initial: Snapshot, question: ReleaseQuest
       : Date.parse(createdAt) >= Date.parse(since)
   return deployment !== undefined && isNew(deployment)
     ? releaseOf(all, deployment, since)
-    : unregisteredResult(word, since, awaitedRollout(snapshot, deployment, word !== null))
+    : unregisteredResult(word, since, rolloutIn(snapshot, word))
 }
+
+const rolloutIn = (snapshot: Snapshot, word: string | null): AwaitedRollout =>
+  awaitedRollout(snapshot, deploymentNamed(valueOf(snapshot, facts.deployments) ?? [], word), word !== null)
+
+/** A refusal from before this rollout does not end the wait, because the rollout may correct it. */
+const isRefused = ({ initial, last }: Search, { deployment: word, since }: ReleaseQuestion): boolean => {
+  const { refusedSince } = rolloutIn(last, word)
+  if (refusedSince === undefined) return false
+  if (since !== undefined && Date.parse(refusedSince) >= Date.parse(since)) return true
+  const wasRead = valueOf(initial, facts.pods)?.operator?.unread.length === 0
+  return wasRead && rolloutIn(initial, word).refusedSince === undefined
+}
+
+/** The notes of a missing registration quote the operator. */
+const whyWaiting = ({ rule, because, notes }: ReleaseResult): string =>
+  rule === 'not-registered' ? [`${because}.`, ...notes].join(' ').replace(/\.$/, '') : because
 
 /** `all` is sorted by age. A word that is both a host and a service means the host. */
 const deploymentNamed = (all: readonly Deployment[], word: string | null): Deployment | undefined =>

@@ -148,3 +148,54 @@ it('shows why the operator has not registered a release, or where to look', asyn
     'The RestateDeployment cart is not Ready: ClusterNotReady.',
   ])
 })
+
+describe('a RestateDeployment that is not Ready', () => {
+  const scene = (state: 'waiting' | 'failed', reason: string, began = since) => {
+    const names = {
+      kind: 'RestateDeployment',
+      name: 'cart',
+      namespace: 'shop',
+      podSelector: 'app=cart',
+    } as const
+    const resources = [{ ...names, state, reason, explanation: null, since: began }]
+    return released({})
+      .set(facts.deployments, [{ ...first, address: 'http://cart-d7fdd74948.shop.svc.cluster.local:9080/' }])
+      .set(facts.pods, { pods: [], error: null, operator: { resources, unread: [] } })
+  }
+  const crashing = scene('waiting', 'ReplicaSetPodNotReady')
+  const refused = scene('failed', 'AdminCallRejected')
+  const waitMs = 600_000
+
+  it('is quoted during the wait, and leads to its pods', async () => {
+    const reasons: string[] = []
+    const onProgress = ({ because }: { because: string }) => void reasons.push(because)
+    const { nextSteps } = await verified([crashing], { deployment: 'Cart', waitMs: 5_000, since, onProgress })
+    expect(reasons[0]).toMatch(
+      /not registered .*\. The RestateDeployment cart is not Ready: ReplicaSetPodNotReady$/,
+    )
+    expect(nextSteps.slice(0, 2)).toMatchObject([
+      { command: 'kubectl describe pods -l app=cart -n shop' },
+      { command: 'kubectl logs -l app=cart -n shop --prefix --tail=30' },
+    ])
+  })
+
+  it.each([
+    ['ends the wait if it is refused during the run', [crashing, refused], {}, true],
+    ['ends the wait if it was refused after --since', [refused], { since }, true],
+    [
+      'keeps the wait if it was refused earlier',
+      [scene('failed', 'AdminCallRejected', at(-60))],
+      { since },
+      false,
+    ],
+    ['keeps the wait if it may belong to another release', [refused], { since, deployment: null }, false],
+    ['keeps the wait for an error that can end', [scene('waiting', 'AdminCallRejected')], { since }, false],
+  ])('%s', async (_, scenes, input, endsEarly) => {
+    const { rule, run, notes } = await verified(scenes, { deployment: 'Cart', waitMs, ...input })
+    expect([rule, run.durationMs < waitMs, notes]).toEqual([
+      'not-registered',
+      endsEarly,
+      [having('AdminCallRejected')],
+    ])
+  })
+})

@@ -43,7 +43,10 @@ interface CustomObject {
     readonly annotations?: Readonly<Record<string, string>>
   }
   readonly spec?: { readonly restate?: { readonly register?: Registration } }
-  readonly status?: { readonly conditions?: readonly Condition[] | null } | null
+  readonly status?: {
+    readonly conditions?: readonly Condition[] | null
+    readonly labelSelector?: string | null
+  } | null
 }
 
 interface Registration {
@@ -116,10 +119,18 @@ const resourceOf = (kind: Kind, { metadata, status }: CustomObject): OperatorRes
     kind,
     name: metadata.name,
     namespace: metadata.namespace ?? null,
-    state: ready?.status === 'True' ? 'ready' : ready?.status === 'Unknown' ? 'failed' : 'waiting',
+    state: stateOf(ready),
     reason: ready?.reason ?? null,
     explanation:
       text.length > maxExplanationLength ? `${text.slice(0, maxExplanationLength)}…` : text || null,
+    ...(status?.labelSelector ? { podSelector: status.labelSelector } : {}),
     since: new Date(ready?.lastTransitionTime ?? metadata.creationTimestamp).toISOString(),
   }
+}
+
+/** Restate answers with 409 if it does not accept a version, and does so at every retry. Its other errors can end by themselves. */
+const stateOf = (ready: Condition | undefined): OperatorResource['state'] => {
+  if (ready?.status === 'True') return 'ready'
+  const isRefused = ready?.reason === 'AdminCallRejected' && /^[^:]*\(409\b/.test(ready.message ?? '')
+  return isRefused || ready?.status === 'Unknown' ? 'failed' : 'waiting'
 }

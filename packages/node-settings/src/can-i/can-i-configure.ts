@@ -147,7 +147,7 @@ const becauseOf = (
     case 'cut-off-from-data':
       return 'the node would be cut off from its data'
     case 'cluster-splits':
-      return 'the nodes may form separate clusters'
+      return 'the nodes may not form one cluster'
     case 'key-ignored':
     case 'value-ignored':
       return `${restate} ignores ${share(ignored)}`

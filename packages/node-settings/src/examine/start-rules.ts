@@ -33,23 +33,41 @@ export const startProblems = (
         details: [advice],
       })
     })
+  return [...refusals, ...replicaProblems(replicas, given, start)]
+}
+
+/** Replicas share their settings, so they only form one cluster if none provisions itself and all can find the others. */
+const replicaProblems = (
+  replicas: Configuration['replicas'],
+  given: SettingsById,
+  start: Start,
+): readonly SettingProblem[] => {
   const count = Number(replicas?.text)
-  const provisionsItself =
-    start.value('auto-provision') === 'true' &&
-    store(start) === 'replicated' &&
-    hasRole(start, 'metadata-server')
-  if (!(count > 1 && provisionsItself)) return refusals
-  const split = settingProblem(
-    'cluster-splits',
-    `each of the ${count} replicas may provision its own cluster`,
-    {
-      ...(given.get('auto-provision') ?? { ...replicas, key: 'auto-provision' }),
-      details: [
+  if (!(count > 1) || store(start) !== 'replicated') return []
+  const problem = (key: string, reason: string, advice: string): SettingProblem =>
+    settingProblem('cluster-splits', reason, {
+      ...(given.get(key) ?? { ...replicas, key }),
+      details: [advice],
+    })
+  const problems: SettingProblem[] = []
+  if (start.value('auto-provision') === 'true' && hasRole(start, 'metadata-server'))
+    problems.push(
+      problem(
+        'auto-provision',
+        `each of the ${count} replicas may provision its own cluster`,
         'Set auto-provision = false, or RESTATE_AUTO_PROVISION to "false". Then provision the cluster once, with restatectl or with cluster.autoProvision of the operator.',
-      ],
-    },
-  )
-  return [...refusals, split]
+      ),
+    )
+  const addresses = 'metadata-client.addresses'
+  if (start.list(addresses).length === 0 && given.get(addresses)?.isOpen !== true)
+    problems.push(
+      problem(
+        addresses,
+        `the ${count} replicas cannot find each other`,
+        `Set ${addresses} to the headless service of the pods. With the operator, that is ["http://restate-cluster:5122"].`,
+      ),
+    )
+  return problems
 }
 
 interface Start {

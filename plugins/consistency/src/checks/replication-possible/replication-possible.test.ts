@@ -42,6 +42,16 @@ testCheck({ describe, it }, replicationPossible, {
   ],
   finds: [
     {
+      name: 'too few nodes, because another one does not find the cluster',
+      snapshot: ofLogs({ node: 4 }).waiting(9),
+      findings: [{ ...logs, follows: ['provisioning/nodes-find-their-cluster http://127.0.0.1:5009'] }],
+    },
+    {
+      name: 'too few nodes even with the one that does not find the cluster',
+      snapshot: ofLogs({ node: 5 }).waiting(9),
+      findings: [{ ...logs, follows: [] }],
+    },
+    {
       name: 'logs for two regions in one',
       snapshot: ofLogs({ region: 2 }),
       findings: [

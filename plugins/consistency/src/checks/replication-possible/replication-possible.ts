@@ -9,7 +9,7 @@ import {
 } from '@restate-preflight/core'
 import { firstOf } from '@restate-preflight/core/helpers'
 import { formatReplication, locationScopes } from '@restate-preflight/core/model'
-import { isNotLocated } from '../../causes.ts'
+import { hasNotJoined, isNotLocated } from '../../causes.ts'
 import { locationInScope, unlocatedServers } from '../../locations.ts'
 import {
   copiesOf,
@@ -69,6 +69,9 @@ export const replicationPossible = defineCheck({
     // The missing nodes run, but have formed clusters of their own.
     const split =
       lifecycle.state === 'split' ? [{ check: 'provisioning/one-cluster', target: clusterTarget }] : []
+    const orphans = [...lifecycle.nodes].flatMap(([node, { state }]) => (state === 'orphan' ? [node] : []))
+    const causesOf = ({ needs, has }: Shortfall) =>
+      has + orphans.length >= needs ? [...split, ...orphans.map(hasNotJoined)] : split
     const { logs, table, register } = facts
     const ofLogs = logShortfall(logs, register)
     if (ofLogs !== null) {
@@ -79,7 +82,7 @@ export const replicationPossible = defineCheck({
         follows:
           ofLogs.has + unlocated.length >= ofLogs.needs && ofLogs.scope !== 'node'
             ? unlocated.map(isNotLocated)
-            : split,
+            : causesOf(ofLogs),
       })
     }
     const ofPartitions = partitionShortfall(table, register)
@@ -88,7 +91,7 @@ export const replicationPossible = defineCheck({
     report('partitions-lack-nodes', dataOf(ofPartitions, nameOf), {
       ...sizeOf(ofPartitions),
       targets: [target, partitionsCannotBeReplicated.target],
-      follows: split,
+      follows: causesOf(ofPartitions),
       // Partitions keep the replicas that they have.
       severity: isUnplaced ? 'critical' : 'medium',
     })

@@ -35,6 +35,7 @@ testCheck({ describe, it }, operatorReady, {
       ['a rolling restart', cluster('waiting', 200), 'cluster-not-ready', 'info'],
       ['a cluster that keeps waiting', cluster('waiting', 400), 'cluster-not-ready', 'medium'],
       ['a release in progress', cart(90), 'deployment-not-ready', 'info'],
+      ['a refused release', { ...cart(90), state: 'failed' }, 'deployment-not-ready', 'medium'],
       ['a release that is stuck', cart(400), 'deployment-not-ready', 'medium'],
     ] as const
   ).map(([name, resource, message, severity]) => ({

@@ -1,5 +1,5 @@
 import { defineCheck, facts, type Severity } from '@restate-preflight/core'
-import { elapsed, stepToDescribe, whyNotReady } from '@restate-preflight/core/helpers'
+import { elapsed, stepsToInspect, whyNotReady } from '@restate-preflight/core/helpers'
 import type { OperatorResource } from '@restate-preflight/core/model'
 
 const details = 'For {age}. Reason: {reason}.'
@@ -51,7 +51,7 @@ export const operatorReady = defineCheck({
         {
           key: namespace === null ? name : `${namespace}/${name}`,
           severity: severityOf(resource, ageMs / 1_000, options.rolloutSeconds),
-          fix: [...remedyFor(resource), stepToDescribe(resource)],
+          fix: [...remedyFor(resource), ...stepsToInspect(resource)],
         },
       )
     }
