@@ -1,18 +1,23 @@
 /**
- * Compares the duration of a whole `check` with the commands of restatectl that show the same facts, on the same cluster of three nodes,
- * and `--version` with the start of Node.js. They alternate, and the ratio of their medians counts, because the load of the machine varies.
- * `npm run bench -- check [--against FILE]` needs hyperfine. It exits with 1 if a figure is over 15% worse than that of this package file.
+ * Compares a whole `check` with the commands of Restate's tools that show the same facts, on a cluster of three nodes, first empty and then
+ * with two calls a second. It also compares `--version` with the start of Node.js. They alternate, and the ratio of their medians counts,
+ * because the load of the machine varies. `npm run bench -- check [--against FILE]` needs Linux, hyperfine and curl. It exits with 1 if a
+ * figure is over 15% worse than that of this package file. This build then runs twice in each round, which shows the noise.
  */
 import { mkdtempDisposable, readFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { shellWord } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
-import { restatectlBinary, startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
+import { developerAt, type LocalCluster, startCluster } from '@restate-preflight/local-cluster'
+import { serveCounter } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
 import { buildsToCompare, compared, inTurn, medians } from './goals/earlier-package.ts'
 import { type Figure, printFigures } from './goals/goals.ts'
+import { type CommandLine, furtherCommands, restatectlCommands } from './goals/peer.ts'
+import { serverCpuMs } from './services/measure.ts'
 
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 15)
 const partitions = 24
@@ -38,19 +43,6 @@ const checkArgs = (address: string): CommandLine => [
 const withEachBuild = (args: CommandLine): readonly CommandLine[] =>
   builds.map((build) => [process.execPath, build, ...args])
 
-/** The commands that an operator needs to see what a check reads. */
-const sameFacts = [
-  'status --extra',
-  'nodes list --extra',
-  'partitions list',
-  'logs list',
-  'metadata-server list-servers',
-  'replicated-loglet list-servers',
-  'config get',
-]
-
-type CommandLine = readonly string[]
-
 /** Runs each command once with hyperfine, which starts it without a shell, and returns the elapsed times. */
 const elapsedMs = async (commands: readonly CommandLine[]): Promise<readonly number[]> => {
   const file = join(folder.path, 'times.json')
@@ -62,49 +54,89 @@ const elapsedMs = async (commands: readonly CommandLine[]): Promise<readonly num
   return results.map(({ mean }) => mean * 1000)
 }
 
-/** The ratio of the medians of our command and of theirs together. The first round fills the caches, and does not count. */
-const sideBySide = async (
-  figure: string,
-  args: CommandLine,
-  theirs: readonly CommandLine[],
-): Promise<Omit<Figure, 'goal'>> => {
-  const round = async (): Promise<readonly number[]> => {
-    const times = await elapsedMs([...withEachBuild(args), ...theirs])
-    return [times.slice(builds.length).reduce((sum, ms) => sum + ms), ...times.slice(0, builds.length)]
-  }
-  const [, first] = await round()
-  const [other = NaN, ...own] = await medians(rounds, round)
-  console.log(
-    `${figure}, medians of ${rounds}: ${own[0]?.toFixed(0)} ms and ${other.toFixed(0)} ms (our first run: ${first?.toFixed(0)} ms)`,
-  )
-  return { figure, ...compared(own.map((ms) => ms / other)) }
+const sum = (values: readonly number[]): number => values.reduce((all, one) => all + one, 0)
+
+const start = async (): Promise<Figure> => {
+  const round = () => elapsedMs([[process.execPath, '--eval', '0'], ...withEachBuild(['--version'])])
+  // The first round fills the caches.
+  await round()
+  const [node = NaN, ...own] = await medians(rounds, round)
+  return { figure: '--version ÷ Node.js', ...compared(own.map((ms) => ms / node)), goal: 2.5 }
 }
 
-const start = async (): Promise<Figure> => ({
-  ...(await sideBySide('--version ÷ Node.js', ['--version'], [[process.execPath, '--eval', '0']])),
-  goal: 2.5,
-})
+/** The medians of the time of each group of commands, and of the CPU time that it costs the servers beyond what they need anyway. */
+const costsOf = async (cluster: LocalCluster, groups: readonly (readonly CommandLine[])[]) => {
+  const cpuMsOf = async (work: () => Promise<unknown>, share: number): Promise<number> => {
+    const used = () => sum(['n1', 'n2', 'n3'].map((name) => serverCpuMs(cluster.node(name))))
+    const [before, startedMs] = [used(), performance.now()]
+    await work()
+    return used() - before - share * (performance.now() - startedMs)
+  }
+  for (const commands of groups) await elapsedMs(commands)
+  const idleShare = (await cpuMsOf(() => delay(5_000), 0)) / 5_000
+  let turn = 0
+  const all = await medians(rounds, async () => {
+    const row: number[] = []
+    // The order changes, because a command can slow down the next one.
+    const order = turn++ % 2 === 0 ? [...groups.entries()] : [...groups.entries()].reverse()
+    for (const [index, commands] of order) {
+      const work = async () => (row[index] = sum(await elapsedMs(commands)))
+      row[groups.length + index] = await cpuMsOf(work, idleShare)
+    }
+    return row
+  })
+  return { ms: all.slice(0, groups.length), cpuMs: all.slice(groups.length) }
+}
 
-const healthy = async (address: string): Promise<readonly Figure[]> => {
-  const ratio = await sideBySide(
-    `check ÷ ${sameFacts.length} commands of restatectl`,
-    checkArgs(address),
-    sameFacts.map((command) => [restatectlBinary(), ...command.split(' '), '-s', address]),
+const healthy = async (cluster: LocalCluster, address: string, name: string): Promise<readonly Figure[]> => {
+  const checks = withEachBuild(checkArgs(address)).map((command) => [command])
+  const control = builds.length > 1 ? checks.slice(0, 1) : []
+  const peer = [restatectlCommands(cluster), furtherCommands(cluster, partitions)]
+  const { ms, cpuMs } = await costsOf(cluster, [...peer, ...checks, ...control])
+  const [restatectl = NaN, further = NaN, own = NaN, earlier, again = NaN] = ms
+  console.log(
+    `${name}, medians of ${rounds}: check takes ${own.toFixed(0)} ms, and Restate's tools ${(restatectl + further).toFixed(0)} ms.`,
   )
+  console.log(`  The tools cost the servers ${sum(cpuMs.slice(0, peer.length)).toFixed(0)} ms of CPU time.`)
+  if (earlier !== undefined)
+    console.log(
+      `  check ÷ earlier package: ${(own / earlier).toFixed(2)}; check ÷ itself: ${(own / again).toFixed(2)}`,
+    )
+  const ofBuilds = (values: readonly number[], divisor = 1) =>
+    compared(values.slice(peer.length, peer.length + builds.length).map((one) => one / divisor))
+  return [
+    { figure: `${name}, check ÷ Restate's tools`, ...ofBuilds(ms, restatectl + further), goal: 1 },
+    { figure: `${name}, check ÷ restatectl alone`, ...ofBuilds(ms, restatectl) },
+    { figure: `${name}, ms of CPU time in the servers`, ...ofBuilds(cpuMs) },
+  ]
+}
+
+const withTraffic = async (cluster: LocalCluster, address: string): Promise<readonly Figure[]> => {
+  await using service = await serveCounter()
+  const developer = developerAt(cluster.node('n1'))
+  await developer.register(service)
+  let key = 0
+  const calls = [developer.call('Counter/first/add')]
+  try {
+    using _calling = setInterval(() => calls.push(developer.call(`Counter/${key++ % 50}/add`)), 500)
+    return await healthy(cluster, address, 'with traffic')
+  } finally {
+    await Promise.all(calls)
+  }
+}
+
+const requests = async (address: string): Promise<Figure> => {
   const countRequests = async (build: string): Promise<number> => {
     const report = JSON.parse((await run(process.execPath, build, ...checkArgs(address))).stdout) as Report
     if (report.scope?.calls.status !== 'examined') throw new Error('the check sent no probes')
     return report.run.rpcs
   }
-  return [
-    { ...ratio, goal: 3 },
-    {
-      figure: `requests of a check of 3 nodes and ${partitions} partitions`,
-      ...compared(await medians(5, () => inTurn(builds, countRequests))),
-      // For each node, 12 RPCs and a probe of each partition. For each partition, its epoch.
-      goal: 3 * (12 + partitions) + partitions + 10,
-    },
-  ]
+  return {
+    figure: `requests of a check of 3 nodes and ${partitions} partitions`,
+    ...compared(await medians(3, () => inTurn(builds, countRequests))),
+    // For each node, 12 RPCs and a probe of each partition. For each partition, its epoch.
+    goal: 3 * (12 + partitions) + partitions + 10,
+  }
 }
 
 /** The first check after the pause takes longer or shorter, depending on what the node has led. So only later ones are compared. */
@@ -132,7 +164,13 @@ const main = async (): Promise<void> => {
   await cluster.provision({ partitions })
   await cluster.waitUntilServing()
   const address = cluster.addresses[0] ?? ''
-  const figures = [version, ...(await healthy(address)), ...(await oneNodeHung(cluster, address))]
+  const figures = [
+    version,
+    ...(await healthy(cluster, address, 'empty')),
+    await requests(address),
+    ...(await withTraffic(cluster, address)),
+    ...(await oneNodeHung(cluster, address)),
+  ]
   console.log()
   printFigures(...figures)
 }

@@ -22,6 +22,7 @@ const { values: options } = parseArgs({
   options: { against: { type: 'string' }, real: { type: 'boolean', default: false } },
 })
 const minutes = Number(process.env['BENCH_MINUTES'] ?? 3)
+const rounds = Number(process.env['BENCH_ROUNDS'] ?? 7)
 /** Linux counts CPU time in ticks of 10 ms. */
 const ticksPerSecond = 100
 
@@ -98,7 +99,7 @@ const timeProbes = async ({ url }: Server): Promise<number> => {
 }
 let rpcs = 0
 // Two processes of one build can differ by 30% for as long as they run, so each round starts new ones.
-const probeSeconds = await medians(7, async () => {
+const probeSeconds = await medians(rounds, async () => {
   const fresh = await Promise.all(builds.map(start))
   const askedBefore = asked()
   const seconds = await medians(9, () => inTurn(fresh, timeProbes))
@@ -112,7 +113,8 @@ console.log(`${clusterCount} clusters, one check a minute, ${minutes} min`)
 if (real === undefined) console.log(`${rpcs} RPCs of checks during the probes`)
 printFigures(
   { figure: 'MB of memory', ...compared(highest), goal: 150 },
-  { figure: 'percent of a core', ...compared(percent), goal: 5 },
+  // With a real cluster, the requests alone take more than the goal.
+  { figure: 'percent of a core', ...compared(percent), goal: real ? undefined : 5 },
   { figure: 'seconds for 1,000 probes', ...compared(probeSeconds), goal: 1 },
 )
 await Promise.all(clusters.map((cluster) => cluster.stop()))

@@ -101,7 +101,8 @@ const proofs = {
 
 const benchmarks = {
   check: {
-    about: 'compares the time of `check` with the same reads by restatectl (needs hyperfine)',
+    about:
+      'compares the time of `check` with the same reads by the tools of Restate (needs hyperfine and curl)',
     needs: ['cli'],
     command: `${source} bench/check.ts`,
   },
