@@ -100,6 +100,11 @@ describe('a single node', () => {
 
   it('whose queries have no memory is not said to work, and the setting is named', async () => {
     await using cluster = await singleNode({ env: { RESTATE_ADMIN__QUERY_ENGINE__MEMORY_SIZE: '1B' } })
+    // Without calls, no query needs memory.
+    await untilShown(cluster, ['check'], /^0 /)
+    await using counter = await serveCounter()
+    await registerService(cluster.node('n1').adminUrl, counter)
+    await developerAt(cluster.node('n1')).call('Counter/a/add')
     await untilShown(cluster, ['check'], /^3 .* `admin.query-engine.memory-size`/)
     expect(await shown(cluster, 'status')).toMatch(/^0 \? .* The calls of the services could not be read/)
     expect(await shown(cluster, 'check', 'pre-deploy')).toMatch(

@@ -82,8 +82,10 @@ export const openCluster = (options: ClusterOptions): Cluster => {
       })
       const snapshot = assemble(collected)
       remember(snapshot)
-      const probed = plan.wants(facts.probes) ? await withProbes(snapshot, ending) : snapshot
-      const complete = await withServices(withIngressCounts(probed, collected.ingressCounts), asked, ending)
+      const probing = plan.wants(facts.probes)
+        ? withProbes(snapshot, ending).then((probed) => withIngressCounts(probed, collected.ingressCounts))
+        : undefined
+      const complete = await withServices(snapshot, asked, ending, probing)
       const api = factOf(complete, facts.adminApi)
       if (api.status === 'collected')
         lastRead = {

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
 import { createServer as createSecureServer } from 'node:https'
+import { text } from 'node:stream/consumers'
 import { factOf, facts, valueOf } from '@restate-preflight/core'
 import { lifecycleOf } from '@restate-preflight/core/host'
 import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simulation'
@@ -121,5 +122,68 @@ describe('probes', () => {
     const snapshot = await collect({ ingress: { probes: false } })
     expect(factOf(snapshot, facts.probes)).toMatchObject({ error: { code: 'RP2404' } })
     expect(simulated.asked().get('/restate/health')).toBe(before)
+  })
+})
+
+describe('queries', () => {
+  /** An Admin API without calls. Its queries hang unless it `answers`. `asked` resolves at the first one. */
+  const adminApi = async (answers: boolean) => {
+    const [asked, closed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+    const paths: string[] = []
+    const queries: string[] = []
+    const server = await serve(async (request, response) => {
+      const lists = {
+        version: '1.8.1',
+        max_admin_api_version: 3,
+        deployments: [],
+        services: [],
+        subscriptions: [],
+      }
+      paths.push(request.url ?? '')
+      if (request.url !== '/query') return void response.end(JSON.stringify(lists))
+      queries.push(/restate-preflight: (\w+)/.exec(await text(request))?.[1] ?? '')
+      response.on('close', closed.resolve)
+      if (answers) response.end('{"rows":[{"count":0}]}')
+      asked.resolve()
+    })
+    const admin = async () => ({ url: server.url, tls: {}, timeoutMs: 600_000 })
+    return { ...server, admin, paths, queries, asked: asked.promise, closed: closed.promise }
+  }
+  /** An ingress that only answers probes once a query has arrived. */
+  const ingressAfter = (asked: Promise<void>, status: number) =>
+    serve((request, response) => {
+      const answer = () => answering(status, '{"message":"invocation not found"}')(request, response)
+      if (request.url === '/restate/health') answer()
+      else void asked.then(answer)
+    })
+
+  it('are sent during the probes, and count no calls if there are none', async () => {
+    using api = await adminApi(true)
+    using ingress = await ingressAfter(api.asked, 404)
+    const snapshot = await collect({ admin: api.admin, ingress: { url: new URL(ingress.url) } })
+    expect(valueOf(snapshot, facts.probes)?.ingresses[0]).toMatchObject({ answered: [0, 1] })
+    expect(valueOf(snapshot, facts.invocations)).toEqual({ open: [], succeeded: [], delivering: [] })
+    expect(api.queries).toEqual(['size', 'size'])
+  })
+
+  it.each([
+    ['hang', false],
+    ['were answered', true],
+  ])('that %s end and are not used if a partition does not answer its probe', async (_, answers) => {
+    using api = await adminApi(answers)
+    using ingress = await ingressAfter(api.asked, 504)
+    const addresses = parseAddresses(simulated.addresses)
+    await using cluster = openCluster({ addresses, admin: api.admin, ingress: { url: new URL(ingress.url) } })
+    const snapshot = await cluster.collect()
+    await api.closed
+    const dropped = { status: 'unavailable', error: { code: 'RP4023', message: 'not all partitions answer' } }
+    expect([factOf(snapshot, facts.invocations), factOf(snapshot, facts.services)]).toMatchObject([
+      dropped,
+      dropped,
+    ])
+
+    expect(factOf(await cluster.collect(), facts.invocations)).toMatchObject(dropped)
+    // The second read does not even begin.
+    expect(api.paths.filter((path) => path === '/version')).toHaveLength(1)
   })
 })

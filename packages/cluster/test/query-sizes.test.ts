@@ -15,7 +15,7 @@ import { loopsQuery } from '../src/admin/loops.ts'
 import { queries } from '../src/admin/queries.ts'
 import type { Query } from '../src/admin/query-budget.ts'
 import { serviceReads } from '../src/admin/read-services.ts'
-import { chooseSample, hasManyCalls } from '../src/admin/sample.ts'
+import { amountOfCalls, chooseSample } from '../src/admin/sample.ts'
 import { readStoredCalls } from '../src/admin/stored-calls.ts'
 import { replayQueries } from '../src/replay/queries.ts'
 
@@ -125,7 +125,7 @@ const sendAll = async (client: AdminClient, services: number): Promise<void> => 
   const query: Query = (sql) => client.query(sql, signal)
   for (const isDeeper of [false, true]) await chooseSample(query, { services, focus: ['Cart0'], isDeeper })
   const sample = await chooseSample(query, { services, focus: [], isDeeper: false })
-  for (const by of ['calls', 'queues'] as const) await hasManyCalls(query, by)
+  for (const by of ['calls', 'queues'] as const) await amountOfCalls(query, by)
   // With this answer, a sample is read at any size.
   const large: AdminClient = {
     ...client,

@@ -4,7 +4,7 @@ import { type Context, service, TerminalError } from '@restatedev/restate-sdk'
 import { expect, it, vi } from 'vitest'
 import { type AdminClient, openAdminClient } from '../src/admin/admin-client.ts'
 import { serviceReads } from '../src/admin/read-services.ts'
-import { hasManyCalls } from '../src/admin/sample.ts'
+import { amountOfCalls } from '../src/admin/sample.ts'
 
 const handlers = { run: async () => undefined, fail: () => Promise.reject(new Error('down')) }
 
@@ -21,7 +21,7 @@ it(
     const sizes = async () => {
       const rows: unknown[] = []
       for (const by of ['calls', 'queues'] as const)
-        await hasManyCalls(async (sql) => {
+        await amountOfCalls(async (sql) => {
           rows.push(...(await developer.sql(sql)))
           return []
         }, by)

@@ -5,6 +5,7 @@ import { withMemberReads } from '@restate-preflight/engine/parts'
 import { clusterBuilder, memberReads, type MembersShape } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { askCluster } from '../src/can-i/ask.ts'
+import { canI } from '../src/can-i/can-i.ts'
 
 const signal = new AbortController().signal
 const request = { needs: new Set([facts.memberReads.id]), signal }
@@ -134,6 +135,22 @@ describe('can-i stop', () => {
       waitMs: 0,
       signal,
     })
+
+  it.each([
+    [2, 'no', 0],
+    [3, 'yes', 2_000],
+  ])('with %i nodes says %s after measuring the disks for %i ms', async (nodes, answer, ms) => {
+    const { source, clock } = running({ nodes })
+    const question = { step: 'stop', nodes: { names: ['N1'] }, checks: [] } as const
+    const { report } = await canI({
+      ...question,
+      tool: { name: 'restate-preflight', version: '0' },
+      source,
+      clock,
+      signal,
+    })
+    expect([report.answer, clock.now()]).toEqual([answer, ms])
+  })
 
   it('lets a slow node stop although writes then need another slow node', async () => {
     const shape = { nodes: 4, fsyncMs: { N1: 700, N2: 700 } }

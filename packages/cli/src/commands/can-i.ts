@@ -2,15 +2,13 @@ import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
 import { PreflightError } from '@restate-preflight/core'
 import { systemClock } from '@restate-preflight/engine'
-import { canI } from '@restate-preflight/maintenance'
 import { ownShell } from '../connect/admin-token.ts'
 import { PreflightCommand } from '../running/base-command.ts'
 import { startRun } from '../running/command-run.ts'
 import { registerFlags, removalFlags } from '../can-i/deployment-flags.ts'
-import { subjectOf } from '../can-i/subject.ts'
 import { configureFlags } from '../can-i/configure-flags.ts'
 import { configFlags, connectionFlags, formatFlag, outputFlags } from '../flags/flags.ts'
-import { durationOf, namesIn, versionOf } from '../flags/flag-values.ts'
+import { durationOf, namesIn } from '../flags/flag-values.ts'
 import { forDeployments } from '../connect/for-deployments.ts'
 import { kubernetesOf } from '../connect/gateway.ts'
 import { ciFormatNames, finishForCi } from '../output/ci-outputs.ts'
@@ -93,6 +91,7 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
     const { flags, argv } = await this.parse(CanI)
     const loaded = await this.readConfig(flags)
     const given = this.settingsFrom(loaded, flags)
+    const { subjectOf } = await import('../can-i/subject.ts')
     const subject = subjectOf(
       argv.map(String),
       flags,
@@ -117,6 +116,7 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
     if (flags.downtime !== undefined && step !== 'restart' && step !== 'upgrade')
       throw new PreflightError('RP1007', `--downtime is for nodes that come back, not for can-i ${step}.`)
     const downtimeMs = durationOf('downtime', flags.downtime, '2m')
+    const { versionOf } = await import('../flags/version-value.ts')
     const to = flags.to === undefined ? undefined : versionOf('to', flags.to)
     const settings = withNodes(given)
     const prepared = await prepareForRestart(loaded, settings)
@@ -130,6 +130,7 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
       const { requireKubeNode } = await import('@restate-preflight/kubernetes')
       await requireKubeNode(api, namespace, kubeNode, signal)
     }
+    const { canI, canIForCi, canIPretty } = await import('@restate-preflight/maintenance')
     const { checks, noted } = trackCustomChecks(prepared)
     const { report, snapshot } = await canI({
       tool: this.tool,
@@ -147,7 +148,6 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
       onWait: progress.waiting,
       onAnswer: ({ because }, leftMs) => progress.blocked(because, leftMs),
     })
-    const { canIForCi, canIPretty } = await import('@restate-preflight/maintenance')
     await finishForCi(run, noted(report), {
       outputs,
       exitCode: report.exitCode,

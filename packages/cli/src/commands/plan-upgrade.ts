@@ -1,6 +1,5 @@
 import * as Flags from '@oclif/core/flags'
 import { PreflightCommand } from '../running/base-command.ts'
-import { versionOf } from '../flags/flag-values.ts'
 import { planCommand, planFlags } from '../plan/plan-command.ts'
 import { prepareForRestart } from '../check/prepare.ts'
 import { withNodes } from '../connect/with-nodes.ts'
@@ -25,6 +24,7 @@ Exit codes: 0 planned or complete, 1 a command failed, 3 unknown, 4 not now, 5 n
 
   override async run(): Promise<void> {
     const { flags } = await this.parse(PlanUpgrade)
+    const { versionOf } = await import('../flags/version-value.ts')
     const to = versionOf('to', flags.to)
     const loaded = await this.readConfig(flags)
     const settings = withNodes(this.settingsFrom(loaded, flags))

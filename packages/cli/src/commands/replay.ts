@@ -1,7 +1,7 @@
 import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
 import { PreflightError } from '@restate-preflight/core'
-import { defaultReplayLimit, replay } from '@restate-preflight/deployments'
+import { defaultReplayLimit } from '@restate-preflight/deployments/replay-limit'
 import { ownShell } from '../connect/admin-token.ts'
 import { PreflightCommand } from '../running/base-command.ts'
 import { ciFormatNames, finishForCi } from '../output/ci-outputs.ts'
@@ -82,7 +82,7 @@ Exit codes: 0 all calls can continue, 1 some cannot, 3 unknown. With --ids: 0, o
     const { copyAt, repeatedArguments, replayConnections } = await import('../can-i/replay-input.ts')
     const { deploymentNamed } = await import('../can-i/deployment-question.ts')
     const { adminOptionsOf } = await import('../connect/admin-options.ts')
-    const { replayForCi, replayPretty } = await import('@restate-preflight/deployments')
+    const { replay, replayForCi, replayPretty } = await import('@restate-preflight/deployments')
     const copy = copyAt(args.url, flags['extra-header'])
     const deployment = deploymentNamed(flags.deployment)
     using run = startRun(flags, settings, { prepared: null })

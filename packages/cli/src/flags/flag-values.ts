@@ -1,7 +1,6 @@
 import { type Listen, parseDuration, parseListen, parsePeriod } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import { parseByteSize } from '@restate-preflight/core/helpers'
-import { isVersion } from '@restate-preflight/maintenance'
 
 /**
  * Parses a size: `500000`, `500kB`, `4MB` or `16MiB`; undefined if there is none.
@@ -43,15 +42,6 @@ export const countInFlag = (flag: string, text: string | undefined): number | un
     'RP1007',
     `Invalid number for --${flag}: "${text}". Use a whole number from 1 to 999999999.`,
   )
-}
-
-/**
- * Parses a version such as `1.8.1` or `v1.8.1`, without the `v`.
- * @throws PreflightError RP1007
- */
-export const versionOf = (flag: string, text: string): string => {
-  if (isVersion(text)) return text.replace(/^v/u, '')
-  throw new PreflightError('RP1007', `Invalid version for --${flag}: "${text}". Use a value such as 1.8.1.`)
 }
 
 /**

@@ -8,7 +8,7 @@ import { configFlags, connectionFlags, outputFlags, repeatable } from '../flags/
 import { parseOutputs } from '../output/outputs.ts'
 import type { Prepared } from '../check/prepare.ts'
 import { trackCustomChecks } from '../plugins/custom-notes.ts'
-import { type RunPlanInput, runPlan } from './run-plan.ts'
+import type { RunPlanInput } from './run-plan.ts'
 
 /** The flags of all plans. */
 export const planFlags = {
@@ -55,6 +55,7 @@ export const planCommand = async (
     tool,
   }: Pick<RunPlanInput, 'tool'> & { readonly prepared: Prepared; readonly settings: Settings },
 ): Promise<void> => {
+  const { runPlan } = await import('./run-plan.ts')
   const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
   const timeoutMs = flags.run === undefined ? settings.timeoutMs : maxRunMs
   using run = startRun(flags, settings, { prepared, timeoutMs })

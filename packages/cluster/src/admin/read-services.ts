@@ -19,7 +19,7 @@ import { maxRows, queries } from './queries.ts'
 import { restMs } from './query-budget.ts'
 import { type CallRead, idleIn, readCalls, readGroups, sampleCalls } from './read-calls.ts'
 import { deploymentsIn, registeredServicesIn, subscriptionsIn } from './registry.ts'
-import { hasManyCalls, maxScanned, retainedIn, type Sample } from './sample.ts'
+import { amountOfCalls, maxScanned, retainedIn, type Sample } from './sample.ts'
 import { readStalled, type SlotRow, withoutSlotIn } from './slots.ts'
 
 /** A function for each fact about services. Requests that several of them need are sent once. */
@@ -64,10 +64,11 @@ export const serviceReads = (
     if (calls === 'if-few' && restMs(client.url) > 1_000)
       throw new PreflightError('RP4023', 'the last queries were slow')
     const hasCounters = hasAbility(api.version, 'queue-counters')
-    const [registered, isLarge] = await Promise.all([
+    const [registered, amount] = await Promise.all([
       deployments(),
-      (hasCounters || calls === 'if-few') && hasManyCalls(query, calls === 'if-few' ? 'calls' : 'queues'),
+      (hasCounters || calls === 'if-few') && amountOfCalls(query, calls === 'if-few' ? 'calls' : 'queues'),
     ])
+    const isLarge = amount === 'many'
     if (isLarge && calls === 'if-few')
       throw new PreflightError('RP4023', `Restate stores more than ${maxScanned} calls`)
     const times = [
@@ -83,6 +84,9 @@ export const serviceReads = (
       listsSuccesses: release !== undefined,
     })
     const source = { query, version: api.version, deployments: registered, release, scopeOf }
+    // Even without calls, the counts cost the servers as much as the rest of a check.
+    if (amount === 'none')
+      return { source, sample: undefined, counts: [], nowMs: 0, open: async () => undefined }
     return isLarge && calls !== 'all' ? sampleCalls(source) : readCalls(source)
   })
   const counts = async () => (await read()).counts

@@ -28,9 +28,18 @@ interface SamplePlan {
   readonly isDeeper: boolean
 }
 
-/** Whether Restate stores more than `maxScanned` calls. It stops counting there. Counting by queues loads no call into the server's cache. */
-export const hasManyCalls = async (query: Query, by: keyof typeof sizeQueries): Promise<boolean> =>
-  countOf(await query<{ readonly count: number }>(sizeQueries[by])) > maxScanned
+/**
+ * How many calls Restate stores; `many` is more than `maxScanned`, where it stops counting. Counting by queues loads no call into the
+ * server's cache, but misses calls without a queue, so only the calls themselves show that there are none.
+ */
+export const amountOfCalls = async (
+  query: Query,
+  by: keyof typeof sizeQueries,
+): Promise<'none' | 'some' | 'many'> => {
+  const [row] = await query<{ readonly count: number }>(sizeQueries[by])
+  if (row?.count === 0) return by === 'calls' ? 'none' : amountOfCalls(query, 'calls')
+  return (row?.count ?? 0) > maxScanned ? 'many' : 'some'
+}
 
 /** Chooses a sample with an equal part of each service. Undefined if too many calls are open to name them. Needs Restate 1.8. */
 export const chooseSample = async (query: Query, plan: SamplePlan): Promise<Sample | undefined> => {

@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events'
 import {
   clusterSubject,
   errorRecord,
@@ -24,15 +25,19 @@ import { isBlocked } from '../passage.ts'
 import { currentTls } from '../tls.ts'
 import { openAdminClient, type AdminClient } from './admin-client.ts'
 import type { AdminEndpoint } from './exchange.ts'
-import { withBudget } from './query-budget.ts'
+import { forgive, withBudget } from './query-budget.ts'
 import { readAdminApi, serviceReads } from './read-services.ts'
 import { readStoredCalls } from './stored-calls.ts'
 
-/** Adds the wanted facts about services to a snapshot. Never rejects because of the cluster. */
+/**
+ * Adds the wanted facts about services to a snapshot. Never rejects because of the cluster. `probing` resolves to the same snapshot with
+ * its probes. The Admin API is read meanwhile, and the result has both.
+ */
 export type WithServices = (
   snapshot: Snapshot,
   asked: CollectOptions,
   signal: AbortSignal,
+  probing?: Promise<Snapshot>,
 ) => Promise<Snapshot>
 
 const adminFacts = { ...serviceFacts, storedCalls }
@@ -54,9 +59,10 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
     signal: AbortSignal,
   ): Promise<Opened> => {
     const { connectTimeoutMs, rpcTimeoutMs: timeoutMs } = options
-    const serving = servingNodes(snapshot)
+    const obstacle = obstacleIn(snapshot)
+    if (obstacle !== null) throw obstacle
     if (given !== undefined) return firstToAnswer([await given], signal)
-    const candidates = serving
+    const candidates = servingNodes(snapshot)
       .filter((node) => listenerAddress(snapshot, node, 'admin', options.addressMap) !== null)
       .slice(0, maxCandidates)
     const listeners = await Promise.all(
@@ -89,52 +95,68 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
     })
   }
 
-  return async (snapshot, asked, signal) => {
-    const names = adminFactsFor(options, asked, snapshot.addresses.length > 0)
-    if (names.length === 0) return snapshot
-    const started = performance.now()
+  // After a probe without an answer, queries would probably hang too, so the next read waits for its probes.
+  let wasUnanswered = false
+
+  return async (unprobed, asked, ending, probing = Promise.resolve(unprobed)) => {
+    const names = adminFactsFor(options, asked, unprobed.addresses.length > 0)
+    if (names.length === 0) return probing
+    const snapshot = wasUnanswered ? await probing : unprobed
+    const dropping = new AbortController()
+    const signal = AbortSignal.any([ending, dropping.signal])
+    // Each request adds a listener, which is not a leak.
+    setMaxListeners(0, signal)
     const askedAt = now().toISOString()
     const given = options.admin?.()
-    const adminUrl = (await given?.catch(() => undefined))?.url
+    const adminUrl = given?.then(
+      ({ url }) => url,
+      () => undefined,
+    )
     const opening = open(snapshot, given, signal)
     const reads = opening.then(({ client, api }) => ({
       ...serviceReads(withBudget(client), api, asked, signal),
       storedCalls: () => readStoredCalls(withBudget(client), snapshot, signal),
     }))
+    const unavailable = (name: FactName, error: unknown): Fact<never> => ({
+      status: 'unavailable',
+      error: recordOf(error, adminFacts[name].id),
+      askedAt,
+      gaveUpAt: now().toISOString(),
+    })
     const factOf = async (name: FactName): Promise<Fact<unknown>> => {
       try {
-        return {
-          status: 'collected',
-          value: await (await reads)[name](),
-          node: null,
-          readAt: now().toISOString(),
-        }
+        const value = await (await reads)[name]()
+        return { status: 'collected', value, node: null, readAt: now().toISOString() }
       } catch (error) {
-        return {
-          status: 'unavailable',
-          error: recordOf(error, adminFacts[name].id),
-          askedAt,
-          gaveUpAt: now().toISOString(),
-        }
+        return unavailable(name, error)
       }
     }
-    const read = await Promise.all(
-      [...new Set<FactName>(['adminApi', ...names])].map(
-        async (name) => [adminFacts[name].id, { [clusterSubject]: await factOf(name) }] as const,
-      ),
+    const reading = Promise.all(
+      [...new Set<FactName>(['adminApi', ...names])].map(async (name) => [name, await factOf(name)] as const),
+    )
+
+    const probed = await probing
+    const probedMs = performance.now()
+    wasUnanswered = hasUnansweredProbes(probed)
+    const obstacle = wasUnanswered ? obstacleIn(probed) : null
+    if (obstacle !== null) dropping.abort()
+    const read = (await reading).map(
+      ([name, fact]) =>
+        [
+          adminFacts[name].id,
+          { [clusterSubject]: obstacle === null ? fact : unavailable(name, obstacle) },
+        ] as const,
     )
     using client = (await opening.catch(() => undefined))?.client
+    if (obstacle !== null && client !== undefined) forgive(client.url)
+    const url = await adminUrl
     const { requests = 0, bytes = 0 } = client?.cost() ?? {}
-    return withFacts(
-      adminUrl === undefined ? snapshot : { ...snapshot, adminUrl },
-      Object.fromEntries(read),
-      {
-        endedAt: now().toISOString(),
-        rpcs: requests,
-        bytesReceived: bytes,
-        durationMs: performance.now() - started,
-      },
-    )
+    return withFacts(url === undefined ? probed : { ...probed, adminUrl: url }, Object.fromEntries(read), {
+      endedAt: now().toISOString(),
+      rpcs: requests,
+      bytesReceived: bytes,
+      durationMs: performance.now() - probedMs,
+    })
   }
 }
 
@@ -152,19 +174,23 @@ export const adminFactsFor = (
   )
 }
 
-/**
- * The keys of the nodes that work.
- * @throws PreflightError RP4023 if the nodes show that queries would only wait.
- */
+/** Why queries would only wait, as the error RP4023; null if nothing shows that. */
+const obstacleIn = (snapshot: Snapshot): PreflightError | null => {
+  const lifecycle = lifecycleOf(snapshot)
+  if (lifecycle.state === 'split') return leftOut('the nodes belong to different clusters')
+  if (lifecycle.state === 'metadata-unavailable') return leftOut('the metadata store is not available')
+  if (['unprovisioned', 'provisioning', 'forming', 'bootstrapping'].includes(lifecycle.state))
+    return leftOut('the cluster has not started yet')
+  if (stoppedPartitions(snapshot, lifecycle).length > 0) return leftOut('not all partitions have a leader')
+  return hasUnansweredProbes(snapshot) ? leftOut('not all partitions answer') : null
+}
+
+const hasUnansweredProbes = (snapshot: Snapshot): boolean =>
+  valueOf(snapshot, facts.probes)?.ingresses.some(({ unanswered }) => unanswered.length > 0) === true
+
+/** The keys of the nodes that work. */
 const servingNodes = (snapshot: Snapshot): readonly string[] => {
   const lifecycle = lifecycleOf(snapshot)
-  if (lifecycle.state === 'split') throw leftOut('the nodes belong to different clusters')
-  if (lifecycle.state === 'metadata-unavailable') throw leftOut('the metadata store is not available')
-  if (['unprovisioned', 'provisioning', 'forming', 'bootstrapping'].includes(lifecycle.state))
-    throw leftOut('the cluster has not started yet')
-  if (stoppedPartitions(snapshot, lifecycle).length > 0) throw leftOut('not all partitions have a leader')
-  if (valueOf(snapshot, facts.probes)?.ingresses.some(({ unanswered }) => unanswered.length > 0))
-    throw leftOut('not all partitions answer')
   return snapshot.nodes.flatMap(({ key }) =>
     lifecycle.nodes.get(key)?.state === 'serving' &&
     valueOf(snapshot, facts.ident, key)?.adminStatus === 'ready'

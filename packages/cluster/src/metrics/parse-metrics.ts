@@ -18,12 +18,17 @@ export const parseMetrics = (text: string, wanted: ReadonlySet<string>): readonl
     const end = newline < 0 ? text.length : newline
     const name = nameAt(text, start)
     // There are thousands of lines, of which we need a few dozen.
-    const sample = wanted.has(name) ? sampleOf(name, text.slice(start + name.length, end)) : null
+    const sample = wanted.has(name)
+      ? sampleOf(copyOf(name), copyOf(text.slice(start + name.length, end)))
+      : null
     if (sample !== null) samples.push(sample)
     start = end + 1
   }
   return samples
 }
+
+/** A slice keeps its whole text in memory, for as long as a result has one of the labels. */
+const copyOf = (slice: string): string => Buffer.from(slice).toString()
 
 /** A comment, or a metric name with a value or labels. Other texts start differently. */
 const firstLine = /^\s*(?:#|[a-zA-Z_:][\w:]*(?:\{|[ \t]+[-+.\dNI]))/

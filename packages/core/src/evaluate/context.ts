@@ -16,8 +16,8 @@ import type { EvaluationInput, Outcome } from './outcome.ts'
 import { fileThatCreated } from './place.ts'
 import { targetsOf } from './targets.ts'
 
-/** This file, as stack traces name it. */
-export const contextFile = fileThatCreated(new Error('here'))
+/** This file, as stack traces name it. The first stack trace of a process is slow, and most runs need none. */
+export const contextFile = (): string => fileThatCreated(new Error('here'))
 
 /** What a context does with findings, and how it ends an evaluation. */
 interface Evaluation {

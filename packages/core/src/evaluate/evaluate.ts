@@ -136,7 +136,7 @@ const mistakeOf = (result: unknown): string =>
 const thrownBy = (check: Check, thrown: unknown): Outcome => {
   if (PreflightError.is(thrown) && thrown.code.startsWith('RP7'))
     return { kind: 'error', error: { ...toErrorRecord(thrown), target: check.id } }
-  return failed('RP7001', check, messageWithPlace(thrown, contextFile))
+  return failed('RP7001', check, messageWithPlace(thrown, contextFile()))
 }
 
 /** Targets that were not asked on purpose, or that only this machine cannot reach, are skipped instead of unknown. */

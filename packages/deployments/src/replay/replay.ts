@@ -9,12 +9,10 @@ import {
 } from '@restate-preflight/engine'
 import { everyRunReads, findDeployment, fullRequest } from '@restate-preflight/engine/parts'
 import { notStarted, replayCalls, type ReplayOptions, type ReplayResults } from './replay-calls.ts'
+import { defaultReplayLimit } from './replay-limit.ts'
 import type { ReplayReport } from './replay-report.ts'
 import { requireCopy, requireServices } from './selection.ts'
 import { summarize } from './summary.ts'
-
-/** How many calls are replayed by default, unless there are more distinct sequences of steps. */
-export const defaultReplayLimit = 1_000
 
 export interface ReplayInput extends Omit<ReplayOptions, 'selection' | 'limit'> {
   readonly tool: ReplayReport['tool']

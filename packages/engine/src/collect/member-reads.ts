@@ -18,10 +18,12 @@ const maxAgeMs = 5 * 60_000
 /** What an earlier question has found out about a member. */
 export type KnownMember = Pick<Member, 'node' | 'slowness'>
 
-interface Memory {
+interface MemberOptions {
   /** Whether the series begins with that of the previous run. */
   readonly continues?: boolean | undefined
   readonly weakMembers?: readonly KnownMember[] | undefined
+  /** Whether the first snapshot is enough without a measurement. Later ones are always measured. */
+  readonly isDecided?: ((snapshot: Snapshot) => boolean) | undefined
 }
 
 /**
@@ -31,7 +33,7 @@ interface Memory {
 export const withMemberReads = (
   source: SnapshotSource,
   clock: Clock,
-  { continues, weakMembers = [] }: Memory = {},
+  { continues, weakMembers = [], isDecided }: MemberOptions = {},
 ): SnapshotSource => {
   if (!source.live) return source
   let reads: readonly MemberRead[] = []
@@ -63,7 +65,9 @@ export const withMemberReads = (
       reads = valueOf({ ...snapshot, facts: snapshot.previous ?? {} }, facts.memberReads) ?? []
     if (isAsked) addRead(snapshot)
     else snapshot = await readCounters(snapshot, request)
+    const isNeeded = !isFirst || isDecided?.(snapshot) !== true
     while (
+      isNeeded &&
       pauses < maxPauses &&
       membersOf(reads).needsRead &&
       isStoreRead(snapshot) &&

@@ -38,6 +38,8 @@ export interface AskInput extends Pick<DriveInput, 'source' | 'signal' | 'clock'
   readonly waitMs: number
   /** Members that were weak at an earlier question. They stay weak until they are measured as quick. */
   readonly weakMembers?: readonly KnownMember[] | undefined
+  /** Whether the first read gives the answer, so that the disks need not be measured. */
+  readonly isDecided?: (snapshot: Snapshot) => boolean
   /** Called before findings that forbid stopping any node are checked again. */
   readonly onWait?: ((pending: number, ms: number) => void) | undefined
   /** Called after each answer that is not yes, with the milliseconds that are left to wait. */

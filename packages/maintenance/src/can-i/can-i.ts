@@ -1,4 +1,5 @@
 import { PreflightError, type Snapshot } from '@restate-preflight/core'
+import { lifecycleOf } from '@restate-preflight/core/host'
 import { abortCause } from '@restate-preflight/engine'
 import { againIfInDoubt } from '@restate-preflight/engine/parts'
 import { withAdvisoryNotes } from './advisory-notes.ts'
@@ -7,6 +8,8 @@ import { buildCanIReport } from './build-can-i-report.ts'
 import type { CanIReport } from './can-i-report.ts'
 import { nodesMatching, nodesNamed, type NodeWords } from './nodes-named.ts'
 import type { Question } from './question.ts'
+import { isRefusedWhateverDisks } from './rules.ts'
+import { situationOf } from './situation.ts'
 import { noteUnmeasuredDisks } from './weak-members.ts'
 
 export interface CanIInput
@@ -44,6 +47,7 @@ export const canI = async (input: CanIInput): Promise<CanIResult> => {
       source,
       waitMs,
       questionFor: (snapshot) => questionIn(snapshot, input),
+      isDecided: (snapshot) => isRefusedAtOnce(snapshot, input),
     }),
   )
   const report = buildCanIReport(asked, { tool, abortedBy: abortCause(signal) })
@@ -52,6 +56,17 @@ export const canI = async (input: CanIInput): Promise<CanIResult> => {
     snapshot: asked.situation.snapshot,
     caveats: 'unread' in asked.situation ? [] : noteUnmeasuredDisks(asked.situation),
   }
+}
+
+/** The largest sets that can stop depend on the disks, whatever the answer is. */
+const isRefusedAtOnce = (snapshot: Snapshot, input: CanIInput): boolean => {
+  if (input.withLargest === true || 'problem' in nodesNamed(snapshot, input.nodes)) return false
+  const reading = { snapshot, lifecycle: lifecycleOf(snapshot), danger: null, doubt: null }
+  const question = questionIn(snapshot, input)
+  const startedMs = Date.parse(snapshot.takenAt)
+  return isRefusedWhateverDisks(
+    situationOf({ ...reading, question, earlier: [], startedMs, hasWaited: false }),
+  )
 }
 
 const questionIn = (

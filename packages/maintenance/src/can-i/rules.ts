@@ -53,6 +53,13 @@ export const applyRules = (situation: NodeSituation): Ruling => {
   throw new Error('the last rule of can-i always applies')
 }
 
+/** Whether the answer is no, by a rule that comes before those about the disks of the members. */
+export const isRefusedWhateverDisks = (situation: NodeSituation): boolean => {
+  const { answer, rule } = applyRules(situation)
+  const names = rules.map(({ name }) => name)
+  return answer === 'no' && names.indexOf(rule) < names.indexOf('member-stuck')
+}
+
 interface NodeRule<Input> {
   readonly name: string
   /** The answer; null if the rule does not apply. */
