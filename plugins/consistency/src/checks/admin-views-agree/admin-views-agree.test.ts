@@ -1,11 +1,11 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, seeingDead, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, seeingDead, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { cutOff } from '../../../test/cut-off.ts'
 import { stale } from '../../../test/processors.ts'
 import { adminViewsAgree } from './admin-views-agree.ts'
 
-testCheck({ describe, it }, adminViewsAgree, {
+checkTester(adminViewsAgree, {
   passes: [
     { name: 'the same view on all admins', snapshot: clusterBuilder() },
     {

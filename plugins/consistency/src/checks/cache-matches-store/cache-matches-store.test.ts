@@ -4,10 +4,10 @@ import {
   addressOf,
   cachedAt,
   clusterBuilder,
-  testCheck,
   unprovisionedBuilder,
   type ClusterBuilder,
 } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { describe, expect, it } from 'vitest'
 import { deployed, storedAt } from '../../../test/deployed.ts'
 import { comparedValues, findingsIn } from '../../../test/re-check.ts'
@@ -34,7 +34,7 @@ const withoutVersion = (value: MetadataDigest | null): MetadataDigest => ({
   version: null,
 })
 
-testCheck({ describe, it }, cacheMatchesStore, {
+checkTester(cacheMatchesStore, {
   passes: [
     { name: 'caches at the version of the store', snapshot: clusterBuilder() },
     {

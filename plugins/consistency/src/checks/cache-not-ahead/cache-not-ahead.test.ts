@@ -1,12 +1,7 @@
 import { facts } from '@restate-preflight/core'
-import {
-  addressOf,
-  cachedAt,
-  clusterBuilder,
-  testCheck,
-  unprovisionedBuilder,
-} from '@restate-preflight/testkit'
-import { describe, expect, it } from 'vitest'
+import { addressOf, cachedAt, clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
+import { expect, it } from 'vitest'
 import { deployed, storedAt } from '../../../test/deployed.ts'
 import { comparedValues, findingsIn } from '../../../test/re-check.ts'
 import { cacheNotAhead } from './cache-not-ahead.ts'
@@ -14,7 +9,7 @@ import { cacheNotAhead } from './cache-not-ahead.ts'
 const storeAt = (partition_table: number | null, nodes = 2) =>
   clusterBuilder({ nodes }).change(facts.storedAfter, (versions) => ({ ...versions, partition_table }))
 
-testCheck({ describe, it }, cacheNotAhead, {
+checkTester(cacheNotAhead, {
   passes: [
     { name: 'caches at the version of the store', snapshot: clusterBuilder() },
     { name: 'a store that was written after the caches were read', snapshot: storeAt(8) },

@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import type { Segment } from '@restate-preflight/core/model'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { chainOrdered } from './chain-ordered.ts'
 
 const segment = (baseLsn: string, index: number): Segment => ({
@@ -20,7 +20,7 @@ const chain = (...segments: readonly Segment[]) =>
     logs: logs.logs.map((log) => (log.id === 1 ? { ...log, chain: segments } : log)),
   }))
 
-testCheck({ describe, it }, chainOrdered, {
+checkTester(chainOrdered, {
   passes: [
     { name: 'chains of one segment', snapshot: clusterBuilder() },
     {

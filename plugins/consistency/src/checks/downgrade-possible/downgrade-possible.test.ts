@@ -1,11 +1,6 @@
 import { facts, nodeKey } from '@restate-preflight/core'
-import {
-  clusterBuilder,
-  testCheck,
-  unprovisionedBuilder,
-  type ClusterBuilder,
-} from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { registered } from '../../../test/compared.ts'
 import { downgradePossible } from './downgrade-possible.ts'
 
@@ -28,7 +23,7 @@ const running = (version: string, enabledFeatures: readonly string[]): ClusterBu
   return builder
 }
 
-testCheck({ describe, it }, downgradePossible, {
+checkTester(downgradePossible, {
   passes: [
     {
       name: 'a cluster that was upgraded and has enabled nothing new',

@@ -1,6 +1,6 @@
 import { facts, type MetadataDigest } from '@restate-preflight/core'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { storedAt } from '../../../test/deployed.ts'
 import { envelopeVersionMatchesBody } from './envelope-version-matches-body.ts'
 
@@ -11,7 +11,7 @@ const stored = (key: string, changes: Partial<MetadataDigest>, partitions = 1) =
     key,
   )
 
-testCheck({ describe, it }, envelopeVersionMatchesBody, {
+checkTester(envelopeVersionMatchesBody, {
   passes: [
     { name: 'equal versions', snapshot: clusterBuilder() },
     {

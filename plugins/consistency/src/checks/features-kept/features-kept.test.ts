@@ -1,12 +1,12 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck, testTime, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, testTime, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { after, registered } from '../../../test/compared.ts'
 import { featuresKept } from './features-kept.ts'
 
 const before16 = { 1: '1.6.2', 2: '1.6.2', 3: '1.6.2' }
 
-testCheck({ describe, it }, featuresKept, {
+checkTester(featuresKept, {
   passes: [
     { name: 'features on servers that know them', snapshot: clusterBuilder() },
     { name: 'unchanged features', snapshot: after(clusterBuilder(), clusterBuilder()) },

@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
-import { addressOf, clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { addressOf, clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { generationCurrent } from './generation-current.ts'
 
 const registeredGeneration = (generation: number) =>
@@ -11,7 +11,7 @@ const registeredGeneration = (generation: number) =>
     ),
   }))
 
-testCheck({ describe, it }, generationCurrent, {
+checkTester(generationCurrent, {
   passes: [
     { name: 'nodes in their current generation', snapshot: clusterBuilder() },
     { name: 'the other nodes if one waits to be provisioned', snapshot: clusterBuilder().waiting(9) },

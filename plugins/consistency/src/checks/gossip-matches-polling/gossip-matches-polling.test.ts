@@ -3,11 +3,10 @@ import type { GossipOfNode } from '@restate-preflight/core/model'
 import {
   clusterBuilder,
   seeingDead,
-  testCheck,
   unprovisionedBuilder,
   type ClusterBuilder,
 } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { cutOff } from '../../../test/cut-off.ts'
 import { gossipMatchesPolling } from './gossip-matches-polling.ts'
 
@@ -25,7 +24,7 @@ const hears = (id: number, state: GossipOfNode['state'], builder: ClusterBuilder
 const misses = (ids: readonly number[], builder: ClusterBuilder = three()): ClusterBuilder =>
   builder.change(facts.clusterState, seeingDead(...ids), 'N1')
 
-testCheck({ describe, it }, gossipMatchesPolling, {
+checkTester(gossipMatchesPolling, {
   passes: [
     { name: 'gossip and polling that agree', snapshot: three() },
     { name: 'a node that is dead in both', snapshot: hears(3, 'dead', misses([3], three().down('N3'))) },

@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import type { Partition } from '@restate-preflight/core/model'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { keySpaceCoveredOnce } from './key-space-covered-once.ts'
 
 const last = '18446744073709551615'
@@ -14,7 +14,7 @@ const ranges = (...bounds: readonly (readonly [start: string, end: string])[]) =
     partitions: bounds.map(([start, end], id): Partition => ({ id, start, end, logId: id })),
   }))
 
-testCheck({ describe, it }, keySpaceCoveredOnce, {
+checkTester(keySpaceCoveredOnce, {
   passes: [
     { name: 'four equal ranges', snapshot: clusterBuilder() },
     { name: 'twenty-four ranges', snapshot: clusterBuilder({ partitions: 24 }) },

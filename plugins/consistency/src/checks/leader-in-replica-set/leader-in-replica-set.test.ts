@@ -1,13 +1,13 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { epochOfPartition0, seen, stale } from '../../../test/processors.ts'
 import { leaderInReplicaSet } from './leader-in-replica-set.ts'
 
 const movedTo = (...replicaSet: readonly number[]) =>
   epochOfPartition0(({ current }) => ({ current: { ...current, replicaSet } }))
 
-testCheck({ describe, it }, leaderInReplicaSet, {
+checkTester(leaderInReplicaSet, {
   passes: [
     { name: 'leaders among the replicas', snapshot: clusterBuilder() },
     {

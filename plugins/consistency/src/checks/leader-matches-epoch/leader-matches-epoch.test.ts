@@ -1,12 +1,12 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { epochOfPartition0, seen, stale } from '../../../test/processors.ts'
 import { leaderMatchesEpoch } from './leader-matches-epoch.ts'
 
 const leader = (epoch: string) => ({ effectiveMode: 'leader', lastObservedLeaderEpoch: epoch }) as const
 
-testCheck({ describe, it }, leaderMatchesEpoch, {
+checkTester(leaderMatchesEpoch, {
   passes: [
     { name: 'leaders that match the store', snapshot: clusterBuilder() },
     {

@@ -2,11 +2,10 @@ import { facts } from '@restate-preflight/core'
 import {
   cachedAt,
   clusterBuilder,
-  testCheck,
   unprovisionedBuilder,
   type ClusterBuilder,
 } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { seen, stale } from '../../../test/processors.ts'
 import { leadersApplySchema } from './leaders-apply-schema.ts'
 
@@ -19,7 +18,7 @@ const known = (schema: number, builder: ClusterBuilder = onePartition()): Cluste
 const applied = (appliedSchemaVersion: number | null, builder = onePartition()): ClusterBuilder =>
   seen(0, 1, { appliedSchemaVersion }, builder)
 
-testCheck({ describe, it }, leadersApplySchema, {
+checkTester(leadersApplySchema, {
   passes: [
     { name: 'a cluster without deployments', snapshot: clusterBuilder() },
     { name: 'a leader with the newest schema', snapshot: known(7, applied(7)) },

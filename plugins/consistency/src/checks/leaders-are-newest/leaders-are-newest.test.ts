@@ -1,12 +1,12 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { seen, stale } from '../../../test/processors.ts'
 import { leadersAreNewest } from './leaders-are-newest.ts'
 
 const outdated = { effectiveMode: 'leader', lastObservedLeaderEpoch: '2' } as const
 
-testCheck({ describe, it }, leadersAreNewest, {
+checkTester(leadersAreNewest, {
   passes: [
     { name: 'one leader for each partition', snapshot: clusterBuilder() },
     {

@@ -3,11 +3,11 @@ import { earlierSnapshotOf, withEarlierSnapshot } from '@restate-preflight/core/
 import {
   addressOf,
   clusterBuilder,
-  testCheck,
   testTime,
   unprovisionedBuilder,
   type ClusterBuilder,
 } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { describe, expect, it } from 'vitest'
 import { lifecycleGoesForward } from './lifecycle-goes-forward.ts'
 
@@ -32,7 +32,7 @@ const unreachable = (): ClusterBuilder => clusterBuilder().down('N1').down('N2')
 /** A cluster that was provisioned on the addresses at which its nodes had waited. */
 const born = (): ClusterBuilder => clusterBuilder({ addresses: 3 })
 
-testCheck({ describe, it }, lifecycleGoesForward, {
+checkTester(lifecycleGoesForward, {
   passes: [
     { name: 'an unchanged cluster', snapshot: after(clusterBuilder(), clusterBuilder()) },
     { name: 'a cluster that was provisioned since', snapshot: after(unprovisionedBuilder(), born()) },

@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import type { RegisteredNode, ReplicationProperty } from '@restate-preflight/core/model'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { spread } from '../../../test/locations.ts'
 import { logServersLocated } from './log-servers-located.ts'
 
@@ -15,7 +15,7 @@ const with3 = (
     nodes: configuration.nodes.map((node) => (node.id === 3 ? { ...node, ...changes } : node)),
   }))
 
-testCheck({ describe, it }, logServersLocated, {
+checkTester(logServersLocated, {
   passes: [
     { name: 'nodes without a location, if logs do not have to be spread', snapshot: clusterBuilder() },
     {

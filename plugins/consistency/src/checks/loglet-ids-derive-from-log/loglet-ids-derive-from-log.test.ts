@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import type { Segment } from '@restate-preflight/core/model'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { logletIdsDeriveFromLog } from './loglet-ids-derive-from-log.ts'
 
 const replicated = (baseLsn: string, index: number, logletId: string): Segment => ({
@@ -24,7 +24,7 @@ const chainOfLog1 = (...chain: readonly Segment[]) =>
     logs: logs.logs.map((log) => (log.id === 1 ? { ...log, chain } : log)),
   }))
 
-testCheck({ describe, it }, logletIdsDeriveFromLog, {
+checkTester(logletIdsDeriveFromLog, {
   passes: [
     { name: 'ids that derive from log and index', snapshot: clusterBuilder() },
     {

@@ -1,12 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import type { Segment } from '@restate-preflight/core/model'
-import {
-  clusterBuilder,
-  testCheck,
-  unprovisionedBuilder,
-  type ClusterBuilder,
-} from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { spread } from '../../../test/locations.ts'
 import { logsOpen } from './logs-open.ts'
 
@@ -31,7 +26,7 @@ const chain = (
     logs: logs.logs.map((log) => (log.id === 2 ? { ...log, chain: change(log.chain) } : log)),
   }))
 
-testCheck({ describe, it }, logsOpen, {
+checkTester(logsOpen, {
   passes: [{ name: 'open logs', snapshot: clusterBuilder() }],
   finds: [
     {

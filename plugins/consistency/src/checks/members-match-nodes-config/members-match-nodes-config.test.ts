@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import type { MetadataServerState } from '@restate-preflight/core/model'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { membersMatchNodesConfig } from './members-match-nodes-config.ts'
 
 const registeredAs = (states: Readonly<Record<number, MetadataServerState>>) =>
@@ -23,7 +23,7 @@ const raftOf = (version: number, ids: readonly number[], node: string) =>
     node,
   )
 
-testCheck({ describe, it }, membersMatchNodesConfig, {
+checkTester(membersMatchNodesConfig, {
   passes: [
     { name: 'equal members', snapshot: clusterBuilder() },
     { name: 'equal members while one is down', snapshot: clusterBuilder().down('N1') },

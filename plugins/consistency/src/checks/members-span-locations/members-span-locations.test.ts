@@ -1,11 +1,6 @@
 import { facts } from '@restate-preflight/core'
-import {
-  clusterBuilder,
-  testCheck,
-  unprovisionedBuilder,
-  type ClusterBuilder,
-} from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { spread } from '../../../test/locations.ts'
 import { membersSpanLocations } from './members-span-locations.ts'
 
@@ -27,7 +22,7 @@ const withMembers = (ids: readonly number[], builder: ClusterBuilder): ClusterBu
     builder,
   )
 
-testCheck({ describe, it }, membersSpanLocations, {
+checkTester(membersSpanLocations, {
   passes: [
     {
       name: 'members in one region, if there is no second one for the data',

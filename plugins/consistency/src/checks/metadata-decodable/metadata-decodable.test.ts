@@ -1,7 +1,7 @@
 import { facts, type MetadataDigest } from '@restate-preflight/core'
 import { wellKnownKeys } from '@restate-preflight/core/host'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { metadataDecodable } from './metadata-decodable.ts'
 
 const damaged = (key: string, changes: Partial<MetadataDigest> = {}) =>
@@ -17,7 +17,7 @@ const damaged = (key: string, changes: Partial<MetadataDigest> = {}) =>
     key,
   )
 
-testCheck({ describe, it }, metadataDecodable, {
+checkTester(metadataDecodable, {
   passes: [
     { name: 'a store whose values can be decoded', snapshot: clusterBuilder() },
     {

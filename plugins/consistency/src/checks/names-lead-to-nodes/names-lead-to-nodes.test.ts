@@ -1,12 +1,12 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { registered } from '../../../test/compared.ts'
 import { namesLeadToNodes } from './names-lead-to-nodes.ts'
 
 const lookup = (nameLookup: Readonly<Record<string, number>>) => registered(clusterBuilder(), { nameLookup })
 
-testCheck({ describe, it }, namesLeadToNodes, {
+checkTester(namesLeadToNodes, {
   passes: [{ name: 'names that match the nodes', snapshot: clusterBuilder() }],
   finds: [
     {

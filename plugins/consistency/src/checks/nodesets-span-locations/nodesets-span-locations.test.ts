@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { spread } from '../../../test/locations.ts'
 import { nodesetsSpanLocations } from './nodesets-span-locations.ts'
 
@@ -19,7 +19,7 @@ const on = (nodeset: readonly number[], builder: ReturnType<typeof spread>) =>
     })),
   }))
 
-testCheck({ describe, it }, nodesetsSpanLocations, {
+checkTester(nodesetsSpanLocations, {
   passes: [
     { name: 'logs that do not have to be spread', snapshot: clusterBuilder() },
     {

@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import type { EpochMetadata } from '@restate-preflight/core/model'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { after } from '../../../test/compared.ts'
 import { nothingFrozen } from './nothing-frozen.ts'
 
@@ -21,7 +21,7 @@ const withPolicies = (...all: readonly Partial<EpochMetadata>[]) =>
 const placement = withPolicies({ placementPolicy: frozen('moving') })
 const twoDaysAgo = { takenAt: '2025-12-30T12:00:00.000Z' }
 
-testCheck({ describe, it }, nothingFrozen, {
+checkTester(nothingFrozen, {
   passes: [
     { name: 'partitions without policies', snapshot: clusterBuilder() },
     { name: 'a pin', snapshot: withPolicies({ leadershipPolicy: { affinity: { Node: 2 } } }) },

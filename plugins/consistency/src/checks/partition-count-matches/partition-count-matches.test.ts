@@ -1,13 +1,13 @@
 import { facts } from '@restate-preflight/core'
 import type { PartitionTable } from '@restate-preflight/core/model'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { partitionCountMatches } from './partition-count-matches.ts'
 
 const table = (change: (table: PartitionTable) => Partial<PartitionTable>) =>
   clusterBuilder().change(facts.partitionTable, (held) => ({ ...held, ...change(held) }))
 
-testCheck({ describe, it }, partitionCountMatches, {
+checkTester(partitionCountMatches, {
   passes: [
     { name: 'the expected number of partitions', snapshot: clusterBuilder() },
     { name: 'a table without the number', snapshot: table(() => ({ numPartitions: null })) },

@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import type { EpochMetadata } from '@restate-preflight/core/model'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { partitionHasEpoch } from './partition-has-epoch.ts'
 
 const currently = (changes: Partial<EpochMetadata['current']>) =>
@@ -14,7 +14,7 @@ const currently = (changes: Partial<EpochMetadata['current']>) =>
     '1',
   )
 
-testCheck({ describe, it }, partitionHasEpoch, {
+checkTester(partitionHasEpoch, {
   passes: [
     { name: 'partitions that are placed', snapshot: clusterBuilder() },
     { name: 'a partition that an operator stopped', snapshot: currently({ replicaSet: [] }) },

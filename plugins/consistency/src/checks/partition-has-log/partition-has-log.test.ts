@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { spread } from '../../../test/locations.ts'
 import { partitionHasLog } from './partition-has-log.ts'
 
@@ -10,7 +10,7 @@ const withLog = (partition: number, logId: number) =>
     partitions: table.partitions.map((entry) => (entry.id === partition ? { ...entry, logId } : entry)),
   }))
 
-testCheck({ describe, it }, partitionHasLog, {
+checkTester(partitionHasLog, {
   passes: [
     { name: 'a log for each partition', snapshot: clusterBuilder() },
     {

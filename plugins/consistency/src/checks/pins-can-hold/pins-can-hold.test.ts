@@ -1,14 +1,14 @@
 import { facts } from '@restate-preflight/core'
 import type { Json } from '@restate-preflight/core/model'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { epochOfPartition0 } from '../../../test/processors.ts'
 import { pinsCanHold } from './pins-can-hold.ts'
 
 const pinned = (node: Json, builder = clusterBuilder()) =>
   epochOfPartition0(() => ({ leadershipPolicy: { affinity: { Node: node } } }), builder)
 
-testCheck({ describe, it }, pinsCanHold, {
+checkTester(pinsCanHold, {
   passes: [
     { name: 'partitions without a pin', snapshot: clusterBuilder() },
     {

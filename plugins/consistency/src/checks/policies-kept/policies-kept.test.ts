@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import type { EpochMetadata } from '@restate-preflight/core/model'
-import { clusterBuilder, testCheck, testTime, type ClusterBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, testTime, type ClusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { after, registered } from '../../../test/compared.ts'
 import { policiesKept } from './policies-kept.ts'
 
@@ -14,7 +14,7 @@ const withPolicies = (policies: Partial<EpochMetadata>) =>
 const mixed = (versions: Readonly<Record<number, string>> = { 2: '1.6.2' }): ClusterBuilder =>
   registered(clusterBuilder(), {}, versions)
 
-testCheck({ describe, it }, policiesKept, {
+checkTester(policiesKept, {
   passes: [
     { name: 'unchanged policies', snapshot: after(clusterBuilder(), clusterBuilder()) },
     {

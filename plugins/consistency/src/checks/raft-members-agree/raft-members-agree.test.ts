@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import type { MetadataServerView } from '@restate-preflight/core/model'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { raftMembersAgree } from './raft-members-agree.ts'
 
 const configuration =
@@ -16,7 +16,7 @@ const pair = (first: ReturnType<typeof configuration>, second: ReturnType<typeof
     .change(facts.metadataServer, first, 'N1')
     .change(facts.metadataServer, second, 'N2')
 
-testCheck({ describe, it }, raftMembersAgree, {
+checkTester(raftMembersAgree, {
   passes: [
     { name: 'members that agree', snapshot: clusterBuilder() },
     { name: 'a single member', snapshot: clusterBuilder({ nodes: 1 }) },

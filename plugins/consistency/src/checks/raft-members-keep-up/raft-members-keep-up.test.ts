@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import type { MetadataServerView } from '@restate-preflight/core/model'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { cutOff } from '../../../test/cut-off.ts'
 import { raftMembersKeepUp } from './raft-members-keep-up.ts'
 
@@ -16,7 +16,7 @@ const raft = (node: string, changes: Partial<Raft>, builder = clusterBuilder()) 
 
 const far = { committed: '5000', applied: '5000', lastIndex: '5000' }
 
-testCheck({ describe, it }, raftMembersKeepUp, {
+checkTester(raftMembersKeepUp, {
   passes: [
     { name: 'members that keep up', snapshot: clusterBuilder() },
     {

@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { epochOfPartition0, seen } from '../../../test/processors.ts'
 import { reconfigurationEnds } from './reconfiguration-ends.ts'
 
@@ -9,7 +9,7 @@ const movingSince = (modifiedAt: string | null, builder = clusterBuilder()) =>
 
 const halfAnHourAgo = '2026-01-01T11:30:00.000Z'
 
-testCheck({ describe, it }, reconfigurationEnds, {
+checkTester(reconfigurationEnds, {
   passes: [
     { name: 'partitions that do not move', snapshot: clusterBuilder() },
     { name: 'a move that has just begun', snapshot: movingSince('2026-01-01T11:59:00.000Z') },

@@ -1,12 +1,11 @@
 import { facts } from '@restate-preflight/core'
 import {
   clusterBuilder,
-  testCheck,
   unprovisionedBuilder,
   withExternalMetadata,
   type ClusterBuilder,
 } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { epochOfPartition0 } from '../../../test/processors.ts'
 import { removedNodesUnused } from './removed-nodes-unused.ts'
 
@@ -39,7 +38,7 @@ const joining = () =>
     clusterBuilder(),
   )
 
-testCheck({ describe, it }, removedNodesUnused, {
+checkTester(removedNodesUnused, {
   passes: [
     { name: 'registered nodes only', snapshot: clusterBuilder() },
     {

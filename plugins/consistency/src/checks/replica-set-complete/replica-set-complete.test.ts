@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import type { ReplicationProperty } from '@restate-preflight/core/model'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { epochOfPartition0 } from '../../../test/processors.ts'
 import { replicaSetComplete } from './replica-set-complete.ts'
 
@@ -17,7 +17,7 @@ const zoned = (...zones: readonly string[]) =>
     nodes: configuration.nodes.map((node, index) => ({ ...node, location: zones[index] ?? '' })),
   }))
 
-testCheck({ describe, it }, replicaSetComplete, {
+checkTester(replicaSetComplete, {
   passes: [
     { name: 'replica sets of the required size', snapshot: clusterBuilder() },
     { name: 'more replicas than required', snapshot: placed([1, 2, 3], { node: 2 }) },

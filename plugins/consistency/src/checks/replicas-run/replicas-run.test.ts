@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, seeingDead, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, seeingDead, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { epochOfPartition0, seen, stale } from '../../../test/processors.ts'
 import { replicasRun } from './replicas-run.ts'
 
@@ -15,7 +15,7 @@ const placed = (modifiedAt: string) =>
   epochOfPartition0(({ current }) => ({ current: { ...current, modifiedAt } }), starting())
 const justPlaced = () => placed(clusterBuilder().build().takenAt)
 
-testCheck({ describe, it }, replicasRun, {
+checkTester(replicasRun, {
   passes: [
     { name: 'a replica that has just been placed, and is starting', snapshot: justPlaced() },
     { name: 'processors on the nodes of the replica set', snapshot: clusterBuilder() },

@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import type { RegisteredNode } from '@restate-preflight/core/model'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { epochOfPartition0, seen, stale } from '../../../test/processors.ts'
 import { replicasSettled } from './replicas-settled.ts'
 
@@ -13,7 +13,7 @@ const workerOf = (id: number, workerState: RegisteredNode['workerState']) =>
 
 const moving = epochOfPartition0(({ current }) => ({ next: { ...current, replicaSet: [1, 3] } }))
 
-testCheck({ describe, it }, replicasSettled, {
+checkTester(replicasSettled, {
   passes: [
     { name: 'replicas that are up to date', snapshot: clusterBuilder() },
     { name: 'a drained worker', snapshot: workerOf(3, 'draining') },

@@ -1,10 +1,10 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { epochOfPartition0 } from '../../../test/processors.ts'
 import { replicationAsConfigured } from './replication-as-configured.ts'
 
-testCheck({ describe, it }, replicationAsConfigured, {
+checkTester(replicationAsConfigured, {
   passes: [
     { name: 'replication as configured', snapshot: clusterBuilder() },
     {

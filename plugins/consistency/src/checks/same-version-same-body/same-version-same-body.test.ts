@@ -1,6 +1,7 @@
 import { facts, type MetadataDigest } from '@restate-preflight/core'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, expect, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
+import { expect, it } from 'vitest'
 import { comparedValues, findingsIn } from '../../../test/re-check.ts'
 import { sameVersionSameBody } from './same-version-same-body.ts'
 
@@ -19,7 +20,7 @@ const twoContents = () =>
     .change(facts.cachedPartitionTable, digest('aaaa'), 'N2')
     .change(facts.stored, digest('bbbbbbbbbbbbbbbb'), 'partition_table')
 
-testCheck({ describe, it }, sameVersionSameBody, {
+checkTester(sameVersionSameBody, {
   passes: [
     { name: 'the same content everywhere', snapshot: clusterBuilder() },
     { name: 'the nodes that answer, while one is down', snapshot: clusterBuilder().down('N3') },

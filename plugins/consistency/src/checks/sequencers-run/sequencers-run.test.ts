@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { registered } from '../../../test/compared.ts'
 import { sequencersRun } from './sequencers-run.ts'
 
@@ -19,7 +19,7 @@ const restarted = clusterBuilder().change(facts.nodesConfiguration, (configurati
   ),
 }))
 
-testCheck({ describe, it }, sequencersRun, {
+checkTester(sequencersRun, {
   passes: [{ name: 'sequencers that run', snapshot: clusterBuilder() }],
   finds: [
     {

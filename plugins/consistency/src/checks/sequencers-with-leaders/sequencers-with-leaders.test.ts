@@ -1,13 +1,13 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { epochOfPartition0 } from '../../../test/processors.ts'
 import { sequencersWithLeaders } from './sequencers-with-leaders.ts'
 
 const claimedByN2 = () =>
   epochOfPartition0(() => ({ epoch: '9', leader: { nodeId: { id: 2, generation: 1 }, partitionId: 0 } }))
 
-testCheck({ describe, it }, sequencersWithLeaders, {
+checkTester(sequencersWithLeaders, {
   passes: [
     { name: 'sequencers on the same nodes as the leaders', snapshot: clusterBuilder() },
     { name: 'a partition that no node has claimed', snapshot: epochOfPartition0(() => ({ leader: null })) },

@@ -1,12 +1,7 @@
 import { facts, nodeKey } from '@restate-preflight/core'
 import type { NodeSettings, RegisteredNode } from '@restate-preflight/core/model'
-import {
-  clusterBuilder,
-  testCheck,
-  unprovisionedBuilder,
-  type ClusterBuilder,
-} from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { settingsAgree } from './settings-agree.ts'
 
 const cluster = (nodes = 3) => clusterBuilder({ nodes })
@@ -36,7 +31,7 @@ const listing = (ofFirst: string): ClusterBuilder =>
     cluster(),
   )
 
-testCheck({ describe, it }, settingsAgree, {
+checkTester(settingsAgree, {
   passes: [
     { name: 'nodes with the same settings', snapshot: cluster() },
     { name: 'the first node of a cluster that has grown', snapshot: listing('') },

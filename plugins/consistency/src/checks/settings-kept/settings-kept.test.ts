@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import type { NodeSettings } from '@restate-preflight/core/model'
-import { clusterBuilder, testCheck, type ClusterBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { registered } from '../../../test/compared.ts'
 import { settingsKept } from './settings-kept.ts'
 
@@ -13,7 +13,7 @@ const cluster = (version: string, changes: NodeSettings = {}): ClusterBuilder =>
     'N2',
   )
 
-testCheck({ describe, it }, settingsKept, {
+checkTester(settingsKept, {
   passes: [
     { name: 'an upgrade with the same settings', previous: cluster('1.7.12'), snapshot: cluster('1.8.1') },
     {

@@ -1,6 +1,6 @@
 import { facts, nodeKey } from '@restate-preflight/core'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { tlsAdvertised } from './tls-advertised.ts'
 
 /** A cluster with this TLS mode, whose nodes advertise these addresses. */
@@ -17,7 +17,7 @@ const withTls = (mode: string | null, addresses: readonly string[]) => {
   return builder
 }
 
-testCheck({ describe, it }, tlsAdvertised, {
+checkTester(tlsAdvertised, {
   passes: [
     { name: 'a cluster without TLS', snapshot: clusterBuilder() },
     { name: 'TLS that is prepared, but off', snapshot: withTls('off', ['http://n1:5122', 'http://n2:5122']) },

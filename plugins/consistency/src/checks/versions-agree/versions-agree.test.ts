@@ -1,11 +1,6 @@
 import { facts } from '@restate-preflight/core'
-import {
-  clusterBuilder,
-  testCheck,
-  unprovisionedBuilder,
-  type ClusterBuilder,
-} from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { versionsAgree } from './versions-agree.ts'
 
 const running = (...versions: readonly (string | null)[]) =>
@@ -21,7 +16,7 @@ const startedAgo = (hours: number, builder: ClusterBuilder): ClusterBuilder => {
   return builder
 }
 
-testCheck({ describe, it }, versionsAgree, {
+checkTester(versionsAgree, {
   passes: [{ name: 'the same version on all nodes', snapshot: clusterBuilder() }],
   finds: [
     {

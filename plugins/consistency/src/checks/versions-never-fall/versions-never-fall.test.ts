@@ -1,6 +1,6 @@
 import { facts, type MetadataDigest } from '@restate-preflight/core'
-import { clusterBuilder, testCheck, testTime } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, testTime } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { after } from '../../../test/compared.ts'
 import { storedAt } from '../../../test/deployed.ts'
 import { versionsNeverFall } from './versions-never-fall.ts'
@@ -13,7 +13,7 @@ const deployed = (version: number | null) =>
 
 const at = (version: number) => stored({ version, bodyVersion: version })
 
-testCheck({ describe, it }, versionsNeverFall, {
+checkTester(versionsNeverFall, {
   passes: [
     { name: 'unchanged versions', snapshot: after(clusterBuilder(), clusterBuilder()) },
     { name: 'a version that increased', snapshot: after(clusterBuilder(), at(9)) },

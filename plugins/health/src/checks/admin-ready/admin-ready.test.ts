@@ -1,12 +1,12 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { withIdent, withRegistration, withViewAge } from '../../../test/broken-clusters.ts'
 import { adminReady } from './admin-ready.ts'
 
 const starting = { adminStatus: 'starting-up' } as const
 
-testCheck({ describe, it }, adminReady, {
+checkTester(adminReady, {
   passes: [
     { name: 'a cluster whose admins are all ready', snapshot: clusterBuilder() },
     { name: 'one ready admin, the others down', snapshot: clusterBuilder().down('N1').down('N2', 'RP3001') },

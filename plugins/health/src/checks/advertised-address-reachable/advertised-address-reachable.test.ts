@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import {
   seenDead,
   withIdent,
@@ -17,7 +17,7 @@ const wrongAddress = () =>
     address: 'http://127.0.0.1:5003/',
   })
 
-testCheck({ describe, it }, advertisedAddressReachable, {
+checkTester(advertisedAddressReachable, {
   passes: [
     { name: 'a cluster whose addresses lead to their nodes', snapshot: clusterBuilder() },
     {

@@ -1,10 +1,10 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { daysAgo, withOldSegment } from '../../../test/old-segment.ts'
 import { archivedRecordsTrimmed } from './archived-records-trimmed.ts'
 
-testCheck({ describe, it }, archivedRecordsTrimmed, {
+checkTester(archivedRecordsTrimmed, {
   passes: [
     { name: 'logs with one segment', snapshot: clusterBuilder() },
     { name: 'a segment that no snapshot contains yet', snapshot: withOldSegment(daysAgo, '29') },

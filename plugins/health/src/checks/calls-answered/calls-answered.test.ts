@@ -1,6 +1,6 @@
 import { errorRecord, facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import type { IngressProbes } from '@restate-preflight/core/model'
 import { callsAnswered } from './calls-answered.ts'
 
@@ -27,7 +27,7 @@ const withConfigured = (results: Partial<IngressProbes>) =>
     ],
   }))
 
-testCheck({ describe, it }, callsAnswered, {
+checkTester(callsAnswered, {
   passes: [
     { name: 'a cluster whose partitions answer through all ingresses', snapshot: cluster() },
     { name: 'an ingress port that is closed to this machine', snapshot: closed('N2') },

@@ -1,6 +1,6 @@
 import { errorRecord, facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck, testTime } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, testTime } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { certificatesValid } from './certificates-valid.ts'
 
 const dayMs = 86_400_000
@@ -20,7 +20,7 @@ const expiring = (left: number, lifetime = 365) => {
 const secured = () =>
   clusterBuilder().nodes((nodes) => nodes.map((node) => (node.key === 'N3' ? { ...node, address } : node)))
 
-testCheck({ describe, it }, certificatesValid, {
+checkTester(certificatesValid, {
   passes: [
     { name: 'a certificate that is valid for another 31 days', snapshot: expiring(31) },
     { name: 'the last third of a certificate for 30 days', snapshot: expiring(10, 30) },

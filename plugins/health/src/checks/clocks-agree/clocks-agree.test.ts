@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { clocksAgree } from './clocks-agree.ts'
 
 /** Nodes whose clocks are this far ahead of this machine. */
@@ -19,7 +19,7 @@ const differs = (node: string, offset: string) => ({
 
 const hourMs = 3_600_000
 
-testCheck({ describe, it }, clocksAgree, {
+checkTester(clocksAgree, {
   passes: [
     { name: 'a healthy cluster', snapshot: clusterBuilder() },
     { name: 'a wrong clock of this machine', snapshot: ahead([hourMs, hourMs, hourMs]) },

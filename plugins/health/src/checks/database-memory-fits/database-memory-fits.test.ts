@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck, type ClusterBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { databaseMemoryFits } from './database-memory-fits.ts'
 
 /** N2 has these settings, as Restate reports them. */
@@ -17,7 +17,7 @@ const withMemory = (databases: string, limit?: string): ClusterBuilder =>
 
 const gibibyte = 2 ** 30
 
-testCheck({ describe, it }, databaseMemoryFits, {
+checkTester(databaseMemoryFits, {
   passes: [
     {
       name: 'databases that use half of the memory',

@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import type { FailureDetectorMetrics } from '@restate-preflight/core/model'
-import { clusterBuilder, testCheck, type ClusterBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { withStranger } from '../../../test/broken-clusters.ts'
 import { failureDetectorSeesPeers } from './failure-detector-sees-peers.ts'
 
@@ -17,7 +17,7 @@ const alive = (count: number, dead: number): FailureDetectorMetrics => ({
 })
 const lonely: FailureDetectorMetrics = { nodes: { alive: 1, dead: 2 }, lonely: true }
 
-testCheck({ describe, it }, failureDetectorSeesPeers, {
+checkTester(failureDetectorSeesPeers, {
   passes: [
     { name: 'nodes that see each other', snapshot: clusterBuilder() },
     { name: 'the registered nodes, not a stranger', snapshot: withStranger(clusterBuilder()) },

@@ -1,5 +1,5 @@
-import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { withRegistration } from '../../../test/broken-clusters.ts'
 import { ingressAvailable } from './ingress-available.ts'
 
@@ -10,7 +10,7 @@ const withoutRole = (...ids: readonly number[]) =>
     clusterBuilder(),
   )
 
-testCheck({ describe, it }, ingressAvailable, {
+checkTester(ingressAvailable, {
   passes: [
     { name: 'a cluster with one ingress', snapshot: withoutRole(1, 2) },
     { name: 'a cluster with one ingress left', snapshot: withoutRole(1).down('N2') },

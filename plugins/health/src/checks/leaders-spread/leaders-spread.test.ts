@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import type { Json } from '@restate-preflight/core/model'
-import { clusterBuilder, testCheck, type ClusterBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { withRegistration } from '../../../test/broken-clusters.ts'
 import { leadersSpread } from './leaders-spread.ts'
 
@@ -20,7 +20,7 @@ const withLeaders = (count: number, leadershipPolicy: Json = null): ClusterBuild
   return builder
 }
 
-testCheck({ describe, it }, leadersSpread, {
+checkTester(leadersSpread, {
   passes: [
     { name: 'a healthy cluster', snapshot: clusterBuilder() },
     { name: 'some more leaders on one node', snapshot: withLeaders(20) },

@@ -1,5 +1,5 @@
-import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { facts, type Snapshot } from '@restate-preflight/core'
 import { withEarlierSnapshot } from '@restate-preflight/core/host'
 import { recordedCluster } from '../../../test/recorded.ts'
@@ -31,7 +31,7 @@ const afterRuns = (
     .reduce((earlier, later) => withEarlierSnapshot(later, earlier))
 
 /** There are 4 partitions. */
-testCheck({ describe, it }, leadersStay, {
+checkTester(leadersStay, {
   passes: [
     { name: 'three elections', snapshot: afterRuns([-2, 2], [-1, 4], [0, 5]) },
     {

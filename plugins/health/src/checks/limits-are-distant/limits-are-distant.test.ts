@@ -1,5 +1,5 @@
-import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { dayAfter, recordedCluster } from '../../../test/recorded.ts'
 import { limitsAreDistant } from './limits-are-distant.ts'
 
@@ -8,7 +8,7 @@ const reached = (node: string | null, at: number, latest: number | null = at + 2
   latest: latest === null ? null : dayAfter(latest),
 })
 
-testCheck({ describe, it }, limitsAreDistant, {
+checkTester(limitsAreDistant, {
   passes: [
     { name: 'a cluster that does not grow', snapshot: recordedCluster({}) },
     {

@@ -1,5 +1,5 @@
-import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { replicatedOver, withIdent, withRegistration, withTail } from '../../../test/broken-clusters.ts'
 import { logSealable } from './log-sealable.ts'
 
@@ -7,7 +7,7 @@ import { logSealable } from './log-sealable.ts'
 const thin = () => withTail(clusterBuilder({ partitions: 1 }), 0, replicatedOver([1, 2, 3], { node: 1 }))
 const fallen = () => clusterBuilder({ partitions: 1 }).down('N2')
 
-testCheck({ describe, it }, logSealable, {
+checkTester(logSealable, {
   passes: [
     { name: 'a cluster whose log servers all answer', snapshot: clusterBuilder() },
     { name: 'two copies over three nodes with one down', snapshot: fallen() },

@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { logServersReached } from './log-servers-reached.ts'
 
 /** N1 is the sequencer of logs 0 and 3. */
@@ -10,7 +10,7 @@ const cutOff = (servers: readonly string[], stalledLogs: readonly number[]) =>
 const unread = (code: 'RP6007' | 'RP3001' | 'RP6003') =>
   clusterBuilder().lose(facts.brokenLogLinks, 'cluster', code)
 
-testCheck({ describe, it }, logServersReached, {
+checkTester(logServersReached, {
   passes: [{ name: 'a cluster without broken links', snapshot: clusterBuilder() }],
   finds: [
     {

@@ -1,12 +1,12 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { withRegistration, withStranger } from '../../../test/broken-clusters.ts'
 import { logStorageIntact } from './log-storage-intact.ts'
 
 const lost = { storageState: 'data-loss' } as const
 
-testCheck({ describe, it }, logStorageIntact, {
+checkTester(logStorageIntact, {
   passes: [
     { name: 'a cluster whose log servers have their data', snapshot: clusterBuilder() },
     {

@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import {
   replicatedOver,
   seenDead,
@@ -21,7 +21,7 @@ const zoned = () => {
   return withTail(builder, 0, replicatedOver([1, 2, 3, 4], { zone: 2, node: 2 }))
 }
 
-testCheck({ describe, it }, logWritable, {
+checkTester(logWritable, {
   passes: [
     { name: 'a cluster whose log servers are all ready', snapshot: clusterBuilder() },
     { name: 'two copies over three nodes with one down', snapshot: clusterBuilder().down('N3') },

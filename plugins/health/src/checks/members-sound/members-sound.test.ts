@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import type { MemberRead } from '@restate-preflight/core/model'
-import { clusterBuilder, memberReads, type MembersShape, testCheck } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, memberReads, type MembersShape } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { membersSound } from './members-sound.ts'
 
 const measured = (shape: MembersShape) => clusterBuilder().set(facts.memberReads, memberReads(shape)).build()
@@ -24,7 +24,7 @@ const withSlowMedian = (readMs: number | null | readonly (number | null)[], peer
     nodes: read.nodes.map((own) => ({ ...own, recentReadMs: own.node === 'N3' ? 243 : peersMs })),
   }))
 
-testCheck({ describe, it }, membersSound, {
+checkTester(membersSound, {
   passes: [
     { name: 'a slow median of reads, and a quick read since then', snapshot: withSlowMedian(3) },
     { name: 'slow medians of reads on all nodes', snapshot: withSlowMedian(null, 200) },

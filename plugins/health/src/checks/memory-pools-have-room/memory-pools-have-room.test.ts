@@ -1,13 +1,13 @@
 import { facts } from '@restate-preflight/core'
 import type { MemoryPoolMetrics } from '@restate-preflight/core/model'
-import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { memoryPoolsHaveRoom } from './memory-pools-have-room.ts'
 
 const withPools = (memoryPools: readonly MemoryPoolMetrics[] | null) =>
   clusterBuilder().change(facts.metrics, (metrics) => ({ ...metrics, memoryPools }), 'N2')
 
-testCheck({ describe, it }, memoryPoolsHaveRoom, {
+checkTester(memoryPoolsHaveRoom, {
   passes: [
     { name: 'pools with free memory', snapshot: clusterBuilder() },
     {

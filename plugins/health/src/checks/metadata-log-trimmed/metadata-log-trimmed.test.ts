@@ -1,6 +1,6 @@
-import { clusterBuilder, testCheck, type ClusterBuilder } from '@restate-preflight/testkit'
+import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { facts } from '@restate-preflight/core'
-import { describe, it } from 'vitest'
 import { withIdent, withServer } from '../../../test/broken-clusters.ts'
 import { metadataLogTrimmed } from './metadata-log-trimmed.ts'
 
@@ -9,7 +9,7 @@ const withLog = (firstIndex: string, lastIndex: string): ClusterBuilder =>
     raft: { term: '2', applied: lastIndex, committed: lastIndex, firstIndex, lastIndex },
   })
 
-testCheck({ describe, it }, metadataLogTrimmed, {
+checkTester(metadataLogTrimmed, {
   passes: [
     { name: 'a short log', snapshot: clusterBuilder() },
     { name: 'a log that was trimmed after many changes', snapshot: withLog('900001', '901500') },

@@ -1,12 +1,12 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck, withExternalMetadata } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, withExternalMetadata } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { withIdent, withRegistration, withServer } from '../../../test/broken-clusters.ts'
 import { metadataMemberInitialised } from './metadata-member-initialised.ts'
 
 const empty = { configuration: { version: 0, members: {} }, leader: null, raft: null }
 
-testCheck({ describe, it }, metadataMemberInitialised, {
+checkTester(metadataMemberInitialised, {
   passes: [
     { name: 'members that have the raft configuration', snapshot: clusterBuilder() },
     {

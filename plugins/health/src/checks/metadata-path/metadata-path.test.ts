@@ -1,6 +1,6 @@
 import { facts, type ErrorRecord } from '@restate-preflight/core'
-import { clusterBuilder, testCheck, withExternalMetadata } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, withExternalMetadata } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { withoutReads, withStranger } from '../../../test/broken-clusters.ts'
 import { metadataPath } from './metadata-path.ts'
 
@@ -14,7 +14,7 @@ const peerError: ErrorRecord = {
   actions: [{ text: 'Check the node that is named.' }],
 }
 
-testCheck({ describe, it }, metadataPath, {
+checkTester(metadataPath, {
   passes: [
     { name: 'a cluster whose metadata can be read through all nodes', snapshot: clusterBuilder() },
     { name: 'a process that is not registered', snapshot: withStranger(clusterBuilder()) },

@@ -1,13 +1,14 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck, withExternalMetadata } from '@restate-preflight/testkit'
-import { describe, expect, it } from 'vitest'
+import { clusterBuilder, withExternalMetadata } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
+import { expect, it } from 'vitest'
 import { moved, withoutReads, withServer } from '../../../test/broken-clusters.ts'
 import { stepsIn } from '../../../test/steps.ts'
 import { metadataQuorum } from './metadata-quorum.ts'
 
 const divided = withoutReads(withServer(clusterBuilder({ nodes: 2 }), 'N2', { leader: 2 }), ['N1', 'N2'])
 
-testCheck({ describe, it }, metadataQuorum, {
+checkTester(metadataQuorum, {
   passes: [
     { name: 'a cluster whose three members follow one leader', snapshot: clusterBuilder() },
     { name: 'a cluster with one of three members down', snapshot: clusterBuilder().down('N3') },

@@ -1,13 +1,13 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, memberReads, testCheck } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, memberReads } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { withoutReads, withStranger } from '../../../test/broken-clusters.ts'
 import { metadataReadsAreQuick } from './metadata-reads-are-quick.ts'
 
 const taking = (tookMs: number) =>
   clusterBuilder().change(facts.linearizableRead, (read) => ({ ...read, tookMs }), 'N2')
 
-testCheck({ describe, it }, metadataReadsAreQuick, {
+checkTester(metadataReadsAreQuick, {
   passes: [
     {
       name: 'a quick node that is far from this machine',

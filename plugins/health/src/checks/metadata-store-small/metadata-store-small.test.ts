@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck, type ClusterBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { metadataStoreSmall } from './metadata-store-small.ts'
 
 const withSize = (fileBytes: number | null): ClusterBuilder =>
@@ -15,7 +15,7 @@ const withSize = (fileBytes: number | null): ClusterBuilder =>
     'N2',
   )
 
-testCheck({ describe, it }, metadataStoreSmall, {
+checkTester(metadataStoreSmall, {
   passes: [{ name: 'a small store', snapshot: withSize(80_000_000) }],
   finds: [
     {

@@ -1,16 +1,11 @@
 import { facts } from '@restate-preflight/core'
-import {
-  clusterBuilder,
-  testCheck,
-  unprovisionedBuilder,
-  withExternalMetadata,
-} from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder, withExternalMetadata } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { metadataWritesAccepted } from './metadata-writes-accepted.ts'
 
 const external = () => withExternalMetadata(clusterBuilder())
 
-testCheck({ describe, it }, metadataWritesAccepted, {
+checkTester(metadataWritesAccepted, {
   passes: [
     { name: 'nodes that have nothing to write', snapshot: external() },
     {

@@ -1,12 +1,12 @@
 import { errorRecord, facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { seenDead, withIdent, withRegistration, withStranger } from '../../../test/broken-clusters.ts'
 import { nodeAlive } from './node-alive.ts'
 
 const joined = (id: number) => ({ nodeId: { id, generation: 1 } })
 
-testCheck({ describe, it }, nodeAlive, {
+checkTester(nodeAlive, {
   passes: [
     { name: 'a cluster whose nodes are all alive', snapshot: clusterBuilder() },
     { name: 'a process that is not registered', snapshot: withStranger(clusterBuilder()) },

@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck, type ClusterBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { withIdent, withRegistration } from '../../../test/broken-clusters.ts'
 import { nodesHaveWork } from './nodes-have-work.ts'
 
@@ -31,7 +31,7 @@ const withoutLogs = (): ClusterBuilder =>
     })),
   }))
 
-testCheck({ describe, it }, nodesHaveWork, {
+checkTester(nodesHaveWork, {
   passes: [
     { name: 'a cluster with evenly spread work', snapshot: clusterBuilder({ nodes: 4, partitions: 24 }) },
     { name: 'a small cluster, in which a node can be left out by chance', snapshot: withoutPartitions(6) },

@@ -1,5 +1,5 @@
-import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { withPods } from '../../../test/pods.ts'
 import { recordedCluster } from '../../../test/recorded.ts'
 import { nodesStayUp } from './nodes-stay-up.ts'
@@ -7,7 +7,7 @@ import { nodesStayUp } from './nodes-stay-up.ts'
 const withNode = (restarts: number, outages: number) =>
   recordedCluster({ nodes: { N2: { restarts, outages } } })
 
-testCheck({ describe, it }, nodesStayUp, {
+checkTester(nodesStayUp, {
   passes: [
     { name: 'nodes without restarts', snapshot: recordedCluster({}) },
     { name: 'a few restarts and outages', snapshot: withNode(4, 4) },

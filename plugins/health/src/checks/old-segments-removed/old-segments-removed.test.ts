@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import type { Segment } from '@restate-preflight/core/model'
-import { clusterBuilder, testCheck, type ClusterBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { oldSegmentsRemoved } from './old-segments-removed.ts'
 
 /** Log 1 has this number of segments. */
@@ -20,7 +20,7 @@ const withSegments = (count: number): ClusterBuilder =>
     }),
   }))
 
-testCheck({ describe, it }, oldSegmentsRemoved, {
+checkTester(oldSegmentsRemoved, {
   passes: [
     { name: 'a new cluster', snapshot: clusterBuilder() },
     { name: 'a log after many restarts', snapshot: withSegments(100) },

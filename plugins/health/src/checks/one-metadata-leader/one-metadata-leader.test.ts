@@ -1,5 +1,6 @@
-import { clusterBuilder, testCheck, withExternalMetadata } from '@restate-preflight/testkit'
-import { describe, expect, it } from 'vitest'
+import { clusterBuilder, withExternalMetadata } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
+import { expect, it } from 'vitest'
 import { withServer } from '../../../test/broken-clusters.ts'
 import { stepsIn } from '../../../test/steps.ts'
 import { oneMetadataLeader } from './one-metadata-leader.ts'
@@ -12,7 +13,7 @@ const leaderless = withServer(withServer(clusterBuilder().down('N1'), 'N2', { le
 })
 const leaderlessAlone = withServer(clusterBuilder({ nodes: 1 }), 'N1', { leader: null })
 
-testCheck({ describe, it }, oneMetadataLeader, {
+checkTester(oneMetadataLeader, {
   passes: [
     { name: 'a cluster whose members name one leader', snapshot: clusterBuilder() },
     { name: 'the members that answer, while one is down', snapshot: clusterBuilder().down('N3') },

@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { seenDead, withReplica, withViewAge } from '../../../test/broken-clusters.ts'
 import { partitionLed } from './partition-led.ts'
 
@@ -31,7 +31,7 @@ const ownWord = (code: 'RP6005' | 'RP3001') =>
 /** Partition 0 has its replicas on N1, which leads it, and N2. */
 const leaderless = () => withReplica(clusterBuilder(), all, 1, 0, follower)
 
-testCheck({ describe, it }, partitionLed, {
+checkTester(partitionLed, {
   passes: [
     { name: 'a cluster whose partitions all have a leader', snapshot: clusterBuilder() },
     {

@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { withReplica, withViewAge } from '../../../test/broken-clusters.ts'
 import { partitionMakesProgress } from './partition-makes-progress.ts'
 
@@ -11,7 +11,7 @@ const leaderAt = (lastAppliedLsn: string | null, targetTailLsn: string | null) =
 const stuckAt = (lastAppliedLsn: string | null, targetTailLsn: string) =>
   leaderAt(lastAppliedLsn, targetTailLsn).set(facts.stuckLeaders, ['N1'], '0')
 
-testCheck({ describe, it }, partitionMakesProgress, {
+checkTester(partitionMakesProgress, {
   passes: [
     { name: 'a busy leader', snapshot: leaderAt('2', '1000').set(facts.stuckLeaders, [], '0') },
     { name: 'leaders that have applied all records', snapshot: leaderAt('42', '43') },

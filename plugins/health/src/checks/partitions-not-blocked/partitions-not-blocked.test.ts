@@ -1,7 +1,8 @@
 import { facts } from '@restate-preflight/core'
 import type { NodeMetrics } from '@restate-preflight/core/model'
-import { clusterBuilder, type ClusterBuilder, testCheck } from '@restate-preflight/testkit'
-import { describe, expect, it } from 'vitest'
+import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
+import { expect, it } from 'vitest'
 import { withIdent } from '../../../test/broken-clusters.ts'
 import { stepsIn } from '../../../test/steps.ts'
 import { partitionsNotBlocked } from './partitions-not-blocked.ts'
@@ -20,7 +21,7 @@ const placedOn = (replicaSet: readonly number[], partition: string, builder: Clu
     partition,
   )
 
-testCheck({ describe, it }, partitionsNotBlocked, {
+checkTester(partitionsNotBlocked, {
   passes: [
     { name: 'workers that run all their partitions', snapshot: clusterBuilder() },
     {

@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import type { PodView } from '@restate-preflight/core/model'
-import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { withPods } from '../../../test/pods.ts'
 import { podsRun } from './pods-run.ts'
 
@@ -11,7 +11,7 @@ const pending = { status: 'Pending' }
 const silent = (...pods: readonly Partial<PodView>[]) =>
   withPods(clusterBuilder().down('N1').down('N2').down('N3'), pods)
 
-testCheck({ describe, it }, podsRun, {
+checkTester(podsRun, {
   passes: [
     { name: 'one pod that crashes', snapshot: withPods(clusterBuilder().down('N3'), [{}, {}, crashing]) },
   ],

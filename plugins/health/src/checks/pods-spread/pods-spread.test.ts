@@ -1,6 +1,6 @@
 import { errorRecord } from '@restate-preflight/core'
-import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { withPods } from '../../../test/pods.ts'
 import { podsSpread } from './pods-spread.ts'
 
@@ -16,7 +16,7 @@ const inZones = (...zones: readonly string[]) =>
     zones.map((zone) => ({ zone })),
   )
 
-testCheck({ describe, it }, podsSpread, {
+checkTester(podsSpread, {
   passes: [
     { name: 'three pods in three zones', snapshot: inZones('a', 'b', 'c') },
     { name: 'Kubernetes nodes without zones', snapshot: onNodes('w1', 'w2', 'w3') },

@@ -1,12 +1,12 @@
-import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { seenDead, withReplica, withViewAge } from '../../../test/broken-clusters.ts'
 import { replicasIntact } from './replicas-intact.ts'
 
 const all = ['N1', 'N2', 'N3']
 const broken = { brokenReason: 'ahead-of-log' }
 
-testCheck({ describe, it }, replicasIntact, {
+checkTester(replicasIntact, {
   passes: [
     { name: 'a cluster whose replicas are all intact', snapshot: clusterBuilder() },
     {

@@ -1,5 +1,5 @@
-import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { facts, valueOf } from '@restate-preflight/core'
 import { withIdent, withRegistration } from '../../../test/broken-clusters.ts'
 import { rolesReady } from './roles-ready.ts'
@@ -10,7 +10,7 @@ const placedOnTwo = () =>
     (own) => valueOf(clusterBuilder({ nodes: 2, partitions: 1 }).build(), facts.logs) ?? own,
   )
 
-testCheck({ describe, it }, rolesReady, {
+checkTester(rolesReady, {
   passes: [
     { name: 'a cluster whose roles are all ready', snapshot: clusterBuilder() },
     {

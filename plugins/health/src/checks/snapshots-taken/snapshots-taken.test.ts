@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import type { NodeSettings, ReplicaView } from '@restate-preflight/core/model'
-import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { withIdent, withRegistration } from '../../../test/broken-clusters.ts'
 import { withSnapshots } from '../../../test/snapshots.ts'
 import { snapshotsTaken } from './snapshots-taken.ts'
@@ -16,7 +16,7 @@ const trimming = (settings: NodeSettings): NodeSettings => ({
 /** N1 leads partitions 0 and 3. Its followers do not know the snapshots. */
 const archived = (archivedLsn: ReplicaView['archivedLsn']) => ({ leader: { archivedLsn } })
 
-testCheck({ describe, it }, snapshotsTaken, {
+checkTester(snapshotsTaken, {
   passes: [
     { name: 'a single worker without a snapshot destination', snapshot: clusterBuilder({ nodes: 1 }) },
     {

@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import type { DatabaseMetrics } from '@restate-preflight/core/model'
-import { clusterBuilder, testCheck, type ClusterBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { withIdent } from '../../../test/broken-clusters.ts'
 import { storageNotStalled } from './storage-not-stalled.ts'
 
@@ -19,7 +19,7 @@ const withDatabase = (name: string, change: Partial<DatabaseMetrics>): ClusterBu
 const withoutDatabases = () =>
   clusterBuilder().change(facts.metrics, (metrics) => ({ ...metrics, databases: null }), 'N2')
 
-testCheck({ describe, it }, storageNotStalled, {
+checkTester(storageNotStalled, {
   passes: [
     { name: 'storage that accepts writes', snapshot: clusterBuilder() },
     {

@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { replicatedOver, seenDead, withIdent, withReplica, withTail } from '../../../test/broken-clusters.ts'
 import { survivesNodeLoss } from './survives-node-loss.ts'
 
@@ -66,7 +66,7 @@ const leaving = () => {
   return builder
 }
 
-testCheck({ describe, it }, survivesNodeLoss, {
+checkTester(survivesNodeLoss, {
   passes: [
     { name: 'three nodes with two copies', snapshot: clusterBuilder() },
     {

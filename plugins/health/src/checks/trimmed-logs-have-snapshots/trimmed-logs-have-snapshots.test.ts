@@ -1,7 +1,8 @@
 import { facts } from '@restate-preflight/core'
 import { evaluateCheck, lifecycleOf } from '@restate-preflight/core/host'
-import { clusterBuilder, testCheck, type ClusterBuilder } from '@restate-preflight/testkit'
-import { describe, expect, it } from 'vitest'
+import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
+import { expect, it } from 'vitest'
 import { withSnapshots } from '../../../test/snapshots.ts'
 import { trimmedLogsHaveSnapshots } from './trimmed-logs-have-snapshots.ts'
 
@@ -11,7 +12,7 @@ const trimmed = (trimPoint = '30', builder = clusterBuilder()): ClusterBuilder =
 
 const hourly = { 'worker.snapshots.snapshot-interval': '1h' }
 
-testCheck({ describe, it }, trimmedLogsHaveSnapshots, {
+checkTester(trimmedLogsHaveSnapshots, {
   passes: [
     { name: 'logs that were never trimmed', snapshot: clusterBuilder() },
     {

@@ -1,11 +1,11 @@
 import { facts } from '@restate-preflight/core'
-import { addressOf, clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { addressOf, clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { addressesAnswer } from './addresses-answer.ts'
 
 const threeAddresses = () => clusterBuilder({ addresses: 3 })
 
-testCheck({ describe, it }, addressesAnswer, {
+checkTester(addressesAnswer, {
   passes: [
     { name: 'one address that answers', snapshot: clusterBuilder() },
     { name: 'three addresses that answer', snapshot: threeAddresses() },

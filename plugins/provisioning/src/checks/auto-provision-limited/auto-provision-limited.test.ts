@@ -1,11 +1,6 @@
 import { facts } from '@restate-preflight/core'
-import {
-  clusterBuilder,
-  testCheck,
-  unprovisionedBuilder,
-  type ClusterBuilder,
-} from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { autoProvisionLimited } from './auto-provision-limited.ts'
 
 /** Enables `auto-provision` on some nodes. */
@@ -22,7 +17,7 @@ const withOneServer = (): ClusterBuilder =>
     nodes: register.nodes.map((node) => (node.id === 1 ? node : { ...node, roles: ['worker'] })),
   }))
 
-testCheck({ describe, it }, autoProvisionLimited, {
+checkTester(autoProvisionLimited, {
   passes: [
     { name: 'a cluster that was provisioned by hand', snapshot: clusterBuilder() },
     { name: 'a cluster that its first node has provisioned', snapshot: enabledOn(['N1']) },

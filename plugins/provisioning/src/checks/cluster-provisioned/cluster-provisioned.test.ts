@@ -1,12 +1,13 @@
 import { facts } from '@restate-preflight/core'
 import { lifecycleOf } from '@restate-preflight/core/host'
-import { addressOf, clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { addressOf, clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { describe, expect, it } from 'vitest'
 import { clusterProvisioned } from './cluster-provisioned.ts'
 
 const booting = { status: 'starting-up', nodeId: null, metadataServerStatus: 'starting-up' } as const
 
-testCheck({ describe, it }, clusterProvisioned, {
+checkTester(clusterProvisioned, {
   passes: [
     { name: 'a cluster that serves', snapshot: clusterBuilder() },
     { name: 'a cluster next to an orphan', snapshot: clusterBuilder().waiting(9) },

@@ -1,13 +1,13 @@
 import { facts } from '@restate-preflight/core'
 import type { LogProvider } from '@restate-preflight/core/model'
-import { clusterBuilder, testCheck, unprovisionedBuilder, withLocalLogs } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder, withLocalLogs } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { logProviderReplicated } from './log-provider-replicated.ts'
 
 const withProvider = (defaultProvider: LogProvider, nodes = 3) =>
   clusterBuilder({ nodes }).change(facts.logs, (logs) => ({ ...logs, defaultProvider }))
 
-testCheck({ describe, it }, logProviderReplicated, {
+checkTester(logProviderReplicated, {
   passes: [
     { name: 'a cluster with the replicated provider', snapshot: clusterBuilder() },
     {

@@ -1,6 +1,6 @@
 import { errorRecord, facts, type Snapshot } from '@restate-preflight/core'
-import { addressOf, clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { addressOf, clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { nodesFindTheirCluster } from './nodes-find-their-cluster.ts'
 
 const orphan = addressOf(9)
@@ -30,7 +30,7 @@ const cutOffFromItself = (): Snapshot => {
   return { ...snapshot, facts: { ...snapshot.facts, [id]: { ...snapshot.facts[id], [addressOf(1)]: read } } }
 }
 
-testCheck({ describe, it }, nodesFindTheirCluster, {
+checkTester(nodesFindTheirCluster, {
   passes: [
     { name: 'a cluster whose nodes have joined', snapshot: clusterBuilder() },
     {

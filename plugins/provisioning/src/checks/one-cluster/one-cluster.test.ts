@@ -1,9 +1,9 @@
 import { facts } from '@restate-preflight/core'
-import { addressOf, clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { addressOf, clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { oneCluster } from './one-cluster.ts'
 
-testCheck({ describe, it }, oneCluster, {
+checkTester(oneCluster, {
   passes: [
     { name: 'a cluster with one fingerprint', snapshot: clusterBuilder() },
     { name: 'a cluster with an orphan, which has no fingerprint', snapshot: clusterBuilder().waiting(9) },

@@ -1,7 +1,7 @@
 import { facts, valueOf } from '@restate-preflight/core'
 import type { Logs } from '@restate-preflight/core/model'
-import { addressOf, clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { addressOf, clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { provisioningComplete } from './provisioning-complete.ts'
 
 /** A cluster without logs, whose nodes have cached only nodes_config so far. */
@@ -19,7 +19,7 @@ const halfProvisioned = () =>
     clusterBuilder().change(facts.logs, (logs) => ({ ...logs, logs: [] })),
   )
 
-testCheck({ describe, it }, provisioningComplete, {
+checkTester(provisioningComplete, {
   passes: [{ name: 'a store with all three keys', snapshot: clusterBuilder() }],
   finds: [
     {

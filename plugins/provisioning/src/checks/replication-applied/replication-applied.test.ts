@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { replicationApplied } from './replication-applied.ts'
 
 /** A cluster with these copies of logs and partitions, and with `default-replication` on N2 and N3. */
@@ -16,7 +16,7 @@ const keeping = (logs: number, partitions: number, setting: string) => {
   return builder
 }
 
-testCheck({ describe, it }, replicationApplied, {
+checkTester(replicationApplied, {
   passes: [
     { name: 'the configured replication', snapshot: keeping(2, 2, '2') },
     { name: 'more copies than configured', snapshot: keeping(3, 3, '2') },
