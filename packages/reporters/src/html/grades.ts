@@ -14,7 +14,7 @@ export const gradeTiles = (report: Report): Markup | null => {
         >
         <strong>${name}</strong>
         <span>${parts.map((part, index) => html`${index === 0 ? '' : ', '}<span>${part}</span>`)}</span>
-        ${reason === null ? null : html`<span>No grade: ${reason}.</span>`}
+        ${reason === null ? null : html`<span class="why">No grade: ${reason}.</span>`}
       </li>`,
   )
   const unchecked = uncheckedPlugins(report).map(

@@ -98,6 +98,9 @@ footer { margin-top: 3rem; padding-top: 1rem; border-top: 1px solid var(--line);
   :is(#gaps, #checks, #registered .wide) thead { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }
   #registered .wide tbody tr { display: flex; flex-wrap: wrap; column-gap: .9rem } #registered .wide tbody th { width: 100% }
   #registered .wide td:empty { display: none } td[data-label]::before { content: attr(data-label) " "; color: var(--faint) }
+  .grades ul { grid-template-columns: 1fr 1fr; gap: .35rem; margin-top: .5rem } .grades li { min-height: 0; padding: .3rem .4rem .3rem 2.5rem }
+  .grades b { top: .25rem; width: 2.5rem; font-size: 1.8rem } .grades li > strong { font-size: .9rem; line-height: 1.3 }
+  .grades li > span, .grades figcaption { font-size: .75rem; line-height: 1.25 } .grades li > .why { display: none }
   .stacked :is(table, caption, tbody) { display: block } .stacked thead { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }
   .stacked tbody tr { display: flex; flex-wrap: wrap; gap: .1rem .9rem; padding: .4rem 0; border-top: 1px solid var(--line) }
   .stacked .wide tbody :is(th, td) { padding: 0; border: 0; min-width: 0; white-space: normal } .stacked tbody th { width: 100% }
