@@ -104,14 +104,18 @@ export const serveTypeScript = (
 
 /** A response that sends nothing before its end. */
 const buffered = (response: Http2ServerResponse): Http2ServerResponse => {
-  const [chunks, end] = [[] as Uint8Array[], response.end.bind(response)]
+  const chunks: Uint8Array[] = []
+  const [write, end] = [response.write.bind(response), response.end.bind(response)]
   return Object.assign(response, {
     write: (chunk: Uint8Array, done?: () => void) => {
       chunks.push(chunk)
       done?.()
       return true
     },
-    end: (done?: () => void) => end(Buffer.concat(chunks), done),
+    end: (done?: () => void) => {
+      write(Buffer.concat(chunks))
+      return end(done)
+    },
   })
 }
 

@@ -8,7 +8,7 @@ import { clusterBuilder } from '@restate-preflight/testkit'
 import { type Context, createEndpointHandler, object, service } from '@restatedev/restate-sdk'
 import { expect, it, vi } from 'vitest'
 import { type AdminClient, openAdminClient } from '../src/admin/admin-client.ts'
-import { callsWithoutSteps, describedCalls } from '../src/admin/call-lookups.ts'
+import { callsIdleSince, callsWithoutSteps, describedCalls } from '../src/admin/call-lookups.ts'
 import { originsOf } from '../src/admin/error-origins.ts'
 import { listingQuery } from '../src/admin/listing-query.ts'
 import { loopsQuery } from '../src/admin/loops.ts'
@@ -144,6 +144,7 @@ const sendAll = async (client: AdminClient, services: number): Promise<void> => 
   const open = await query<{ id: string }>(listingQuery({ places: [{ service: 'Open' }] }, true))
   const largestBatch = open.slice(0, 500).map(({ id }) => id)
   for (const lookUp of [callsWithoutSteps, describedCalls]) await lookUp(largestBatch, query)
+  await callsIdleSince(Date.now(), largestBatch, query)
   for (const sql of [
     ...[sample, undefined].flatMap((own) => [
       queries.stalled(true, own),

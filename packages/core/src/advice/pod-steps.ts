@@ -62,16 +62,16 @@ export const stepsInPods = (steps: readonly ServerStep[], all: readonly PodView[
     }),
   )
 
-/** The first of all steps with the same text and command. A step that reads a file stays, because the file can have changed. */
+/** The first of all steps with the same text and command. A step that uses a file stays, because the file can have changed. */
 export const distinctSteps = <Step extends ActionDraft>(steps: readonly Step[]): readonly Step[] => [
   ...new Map(
-    steps.map((step, index) => [readsFile(commandOf(step)) ? index : JSON.stringify(step), step]),
+    steps.map((step, index) => [usesFile(commandOf(step)) ? index : JSON.stringify(step), step]),
   ).values(),
 ]
 
-const readsFile = (command: Command | string | undefined): boolean =>
+const usesFile = (command: Command | string | undefined): boolean =>
   typeof command === 'object' &&
-  (command.inputFile !== undefined || command.program === 'grep' || readsFile(command.input))
+  (command.inputFile !== undefined || ['grep', 'tee'].includes(command.program) || usesFile(command.input))
 
 /** The first command joins the step, unless that has its own. */
 const withCommands = (

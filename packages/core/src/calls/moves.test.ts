@@ -36,8 +36,10 @@ describe('stepsToMove', () => {
     expect(stepsToMove('Move them', failing)[0]?.command).toBeUndefined()
   })
 
-  it('keeps all commands of two moves in one finding', () => {
-    const steps = [{ places }, { places, idleSeconds: 5 }].flatMap((calls) => stepsToMove('Move them', calls))
+  it('keeps all commands of several moves in one finding', () => {
+    const steps = [{ places }, { places, idleSeconds: 5 }, { places }].flatMap((calls) =>
+      stepsToMove('Move them', calls),
+    )
     expect(commandsOf(distinctSteps(steps))).toEqual(commandsOf(steps))
   })
 })

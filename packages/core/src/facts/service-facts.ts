@@ -26,7 +26,7 @@ const reads = {
   deployments: read('run', 1, sized(2_000), 'GET /deployments'),
   counts: read('run', 2, sized(5_000), 'POST /query'),
   /** Only if the counts show calls that may be stuck, or if a sample is read. */
-  details: rarely(read('run', 11, sized(1_000), 'POST /query')),
+  details: rarely(read('run', 12, sized(1_000), 'POST /query')),
 }
 
 const adminFact = <T>(
