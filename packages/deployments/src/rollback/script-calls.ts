@@ -76,10 +76,11 @@ export const repairPart = ({ from, hanging, waiting }: Rollback): string => {
     Math.min(Math.max(hanging?.idleSeconds ?? 0, waiting?.idleSeconds ?? 0), maxSettleSeconds) + 2
   return `# A pause hides that a call was hanging, so this file keeps the IDs through an interruption.
 saved=$0.${shellWord(from.id)}.ids
+among_saved() { echo "$1" | grep -Fxf "$saved" || :; }
 held() {
   [ -s "$saved" ] || return 0
-  listed=$("$1" --ids) || exit 1
-  echo "$listed" | grep -Fxf "$saved" || :
+  listed=$(paused --ids) || exit 1
+  among_saved "$listed"
 }
 
 settled=$(($(date +%s) + ${settleSeconds}))
@@ -98,16 +99,17 @@ while :; do
     ids=$(to_pause --ids)
     [ -z "$ids" ] || echo "$ids" >> "$saved"
     pause "$ids"
-    ids=$(held paused)
+    ids=$(held)
     if [ -n "$ids" ]; then
-      moving=$(held to_move)
+      moving=$(to_move --ids)
+      moving=$(among_saved "$moving")
       move "$moving"
       retry "$(printf '%s\\n' "$ids" "$moving" | sort -u)"
     fi
   fi
   sleep 2
   rest=$(left --summary)
-  ids=$(held paused)
+  ids=$(held)
   if [ -z "$rest$ids" ] && [ "$now" -ge "$settled" ]; then break; fi
   rounds=$((rounds + 1))
   if [ "$rounds" -ge 3 ] && [ "$now" -ge $((settled + ${repairSeconds})) ]; then break; fi
