@@ -111,6 +111,25 @@ const hostIsForOthers = {
   message: 'It re-exports core and testkit for authors of checks. In this repository, import those.',
 }
 
+/** Keeps a folder of the engine from importing the folders that build on it. */
+const below = (folder, ...others) => ({
+  files: [`packages/engine/src/${folder}/**/*.ts`],
+  ignores: tests,
+  rules: {
+    '@typescript-eslint/no-restricted-imports': [
+      'error',
+      {
+        patterns: [
+          {
+            regex: `^(\\.\\./)+(${[...others, 'collect', 'compare', 'plugins', 'redact', 'show-calls', 'wait'].join('|')})/`,
+            message: `That folder builds on ${folder}. See docs/explanation/architecture.md.`,
+          },
+        ],
+      },
+    ],
+  },
+})
+
 /** The rules that need types are in .oxlintrc.json. */
 export default defineConfig(
   globalIgnores([
@@ -219,6 +238,9 @@ export default defineConfig(
       ],
     },
   },
+  below('run'),
+  below('report', 'run'),
+  below('calls', 'run', 'report'),
   {
     // Where vitest, oclif, or the host that loads a plugin by name asks for a default export.
     files: [

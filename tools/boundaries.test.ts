@@ -77,6 +77,16 @@ describe('imports between packages', { timeout: 60_000 }, () => {
     expect(await rulesBroken(file, imports('core/helpers'))).toEqual([])
   })
 
+  it.each([
+    ['report/gate.ts', '../run/run.ts'],
+    ['run/run.ts', '../wait/wait-for.ts'],
+  ])('%s of the engine may not import %s, which builds on it', async (file, path) => {
+    const text = `import * as other from '${path}'\nexport const theirs = other\n`
+    expect(await rulesBroken(`packages/engine/src/${file}`, text)).toContain(
+      '@typescript-eslint/no-restricted-imports',
+    )
+  })
+
   it('no package may import another one by its path', async () => {
     const text = `import * as fact from '../../../packages/core/src/facts/fact.ts'\nexport const theirs = fact\n`
     expect(await rulesBroken('plugins/health/src/plugin.ts', text)).toContain(boundary)

@@ -52,11 +52,11 @@ describe.skipIf(skippedFor(whyNoCuts()))('if no cluster is named', () => {
       'both answer': { exitCode: 0, reached: prod },
       'gate health/node-alive -- true': {
         exitCode: 3,
-        text: containing('check pre-deploy --admin-url http://127.0.0.2:9070'),
+        text: containing('Restate at http://127.0.0.2:9070'),
       },
       'gate pre-deploy -- true': {
         exitCode: 3,
-        text: containing('check pre-deploy --admin-url http://127.0.0.2:9070'),
+        text: containing('Restate at http://127.0.0.2:9070'),
       },
       'gate pre-deploy -s localhost -- true': { exitCode: 0, reached: '' },
       check: { exitCode: 0, reached: '', text: containing('add --admin-url http://127.0.0.2:9070') },

@@ -1,6 +1,6 @@
 import { compareText, type Snapshot } from '@restate-preflight/core'
 import { instantOf, lifecycleOf, snapshotFormat, snapshotSchemaVersion } from '@restate-preflight/core/host'
-import { askAbout, refusesFrom } from '../steps/step-checks.ts'
+import { askAbout, refusesFrom } from './steps/step-checks.ts'
 import type { JudgedPlan } from '../judge/judge.ts'
 import type { PlannedCheck } from '../select/plan.ts'
 import { buildReport } from './build-report.ts'

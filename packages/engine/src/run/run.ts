@@ -12,9 +12,9 @@ import { buildReport } from '../report/build-report.ts'
 import { skipped } from '../report/judged-check.ts'
 import type { RunInput, RunResult } from './run-types.ts'
 import { everyRunReads } from '../source.ts'
-import { type NotPassed, untilPassed } from '../wait/until-passed.ts'
+import { type NotPassed, untilPassed } from './until-passed.ts'
 import { mayBeWaivedBy } from '../waive/waiver.ts'
-import { withMemberReads } from '../collect/member-reads.ts'
+import { withMemberReads } from './member-reads.ts'
 
 /** Checks a cluster once, or until the gate passes. */
 export const runChecks = (input: RunInput): Promise<RunResult> =>

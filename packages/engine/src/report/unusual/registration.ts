@@ -6,7 +6,7 @@
 import { agree, facts, list, nodeKey, preflight, valueOf } from '@restate-preflight/core'
 import { listNodes, partsOf } from '@restate-preflight/core/host'
 import { plainAddress } from '@restate-preflight/core/model'
-import { remainsOn } from '../../steps/remains.ts'
+import { remainsOn } from '../steps/remains.ts'
 import type { Clue, ClueSearch } from './clue.ts'
 
 /** Restate knows a node by its name. Under another name, it gets a higher ID and an empty folder, and the old entry keeps the address. */

@@ -6,7 +6,7 @@
 
 import { clusterSubject, type FactDefinition, facts, type Snapshot } from '@restate-preflight/core'
 import { withFacts } from '@restate-preflight/core/host'
-import { brokenLogLinksIn } from '../../log-links/broken-log-links.ts'
+import { brokenLogLinksIn } from '../log-links/broken-log-links.ts'
 import { isInDoubt, type OtherSnapshot } from './doubt.ts'
 import { metadataWritesIn } from './metadata-writes.ts'
 import { stuckAfterMs, stuckLeadersIn } from './stuck-leaders.ts'

@@ -6,7 +6,7 @@
 
 import { type Fact, factOf, facts, nodeKey, type Snapshot, valueOf } from '@restate-preflight/core'
 import { type BrokenLogLinks, collectedAt, isDown } from '@restate-preflight/core/host'
-import { inDoubt, type OtherSnapshot } from '../run/confirm/doubt.ts'
+import { inDoubt, type OtherSnapshot } from '../confirm/doubt.ts'
 import { maxSilentSeconds, type OpenLoglet, openLoglets } from './open-loglets.ts'
 
 /** Derives `facts.brokenLogLinks`. It is in doubt while a link may still be either broken or busy, unless a log is already stalled. */

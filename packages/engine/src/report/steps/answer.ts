@@ -1,5 +1,5 @@
 import type { Subsystem } from '@restate-preflight/core'
-import { exitCodes } from '../report/verdict.ts'
+import { exitCodes } from '../verdict.ts'
 
 export const exitCodeByAnswer = {
   yes: exitCodes.passed,

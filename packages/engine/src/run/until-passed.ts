@@ -2,7 +2,7 @@ import { type Decide, done, type Moment, type Next } from '../drive/decide.ts'
 import { repeatUntil } from '../drive/repeat-until.ts'
 import type { Timeline } from '../drive/timeline.ts'
 import type { Report } from '../report/report.ts'
-import type { RunResult } from '../run/run-types.ts'
+import type { RunResult } from './run-types.ts'
 
 /** The pause after an attempt that did not pass. */
 export interface NotPassed {

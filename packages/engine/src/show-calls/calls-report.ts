@@ -1,7 +1,7 @@
 import type { Action, ErrorRecord } from '@restate-preflight/core'
 import type { Instant } from '@restate-preflight/core/model'
 import type { Report } from '../report/report.ts'
-import type { CallsAt, TrafficReport } from './traffic-report.ts'
+import type { CallsAt, TrafficReport } from '../calls/traffic-report.ts'
 
 /** The result of `calls`. */
 export interface CallsReport extends Pick<Report, 'schemaVersion'> {

@@ -3,7 +3,7 @@ import { membersOf } from '@restate-preflight/core/helpers'
 import { collectedAt, lifecycleOf, memberReadOf, ofCluster, withFacts } from '@restate-preflight/core/host'
 import type { Member, MemberRead } from '@restate-preflight/core/model'
 import type { Clock } from '../clock.ts'
-import { silentNodes } from '../run/sightings.ts'
+import { silentNodes } from './sightings.ts'
 import type { CollectRequest, SnapshotSource } from '../source.ts'
 
 const counters = [facts.metrics.id, facts.metadataServer.id]

@@ -1,8 +1,8 @@
 import { defineCheck, facts } from '@restate-preflight/core'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
-import { run, sourceOf } from '../../test/runs.ts'
-import { recordedSource } from '../source.ts'
+import { run, sourceOf } from '../../../test/runs.ts'
+import { recordedSource } from '../../source.ts'
 
 const linksWork = defineCheck({
   id: 'test/links',

@@ -26,12 +26,12 @@ import { fullRequest } from '../run/decide/requests.ts'
 import { everyRunReads, type SnapshotSource } from '../source.ts'
 import { summarizeCalls } from './call-summary.ts'
 import type { CallsReport } from './calls-report.ts'
-import { isAt, registeredHandlers, unknownName, unusedLimitNotes } from './names.ts'
-import { readOpenCalls, savedOpenCalls } from './open-calls.ts'
-import type { HandlerTraffic } from './traffic-report.ts'
-import { trafficOf } from './traffic.ts'
+import { isAt, registeredHandlers, unknownName, unusedLimitNotes } from '../calls/names.ts'
+import { readOpenCalls, savedOpenCalls } from '../calls/open-calls.ts'
+import type { HandlerTraffic } from '../calls/traffic-report.ts'
+import { trafficOf } from '../calls/traffic.ts'
 import { shortList } from '../short-list.ts'
-import { deploymentsMatching, findDeployment } from './find-deployment.ts'
+import { deploymentsMatching, findDeployment } from '../calls/find-deployment.ts'
 
 /** Where `calls` reads from. */
 export interface CallsInput {

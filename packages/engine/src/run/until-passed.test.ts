@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { sourceOf } from '../../test/runs.ts'
 import { type Decide, done } from '../drive/decide.ts'
 import { drive } from '../drive/drive.ts'
-import type { RunResult } from '../run/run-types.ts'
+import type { RunResult } from './run-types.ts'
 import { untilPassed } from './until-passed.ts'
 
 /** An attempt whose gate fails for this reason, or passes without one. It reads a second time after `ms`. */
