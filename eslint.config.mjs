@@ -84,7 +84,7 @@ const testsMayImport = {
 const boundaries = (rooms) => [
   'error',
   {
-    allow: ['../vitest.base.ts', '../../vitest.base.ts', '**/cli/build/report-schemas.mjs'],
+    allow: ['../vitest.base.ts', '../../vitest.base.ts'],
     banTransitiveDependencies: false,
     enforceBuildableLibDependency: false,
     // The table of formats is read at start, and each format is loaded when it is wanted. The modules that import the history
@@ -107,7 +107,7 @@ const boundaries = (rooms) => [
 const impure = 'is not in a pure room: take it as a parameter, or read it as a fact.'
 
 const hostIsForOthers = {
-  regex: '^restate-preflight(/|$)|/packages/cli/(?!build/)',
+  regex: '^restate-preflight(/|$)|/packages/cli/',
   message: 'It re-exports core and testkit for authors of checks. In this repository, import those.',
 }
 

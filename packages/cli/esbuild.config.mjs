@@ -4,10 +4,10 @@ import { createRequire } from 'node:module'
 import { basename, dirname, join } from 'node:path'
 import { build } from 'esbuild'
 import { Plugin } from '@oclif/core'
+import { reportSchemas } from '@restate-preflight/engine/schema'
 import { createGenerator } from 'ts-json-schema-generator'
 import { bundleApi, bundleCommand } from './build/bundles.mjs'
 import { thirdPartyLicenses } from './build/licenses.mjs'
-import { reportSchemas } from './build/report-schemas.mjs'
 
 await rm('dist', { recursive: true, force: true })
 const bundles = [...(await bundleCommand()), ...(await bundleApi())]

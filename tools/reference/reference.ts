@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Check, Plugin } from '@restate-preflight/core'
-import { reportSchemas } from '../../packages/cli/build/report-schemas.mjs'
+import { reportSchemas } from '@restate-preflight/engine/schema'
 import { checksById } from '@restate-preflight/testkit'
 import { cliPage, type CommandClass, type SharedFlags } from './cli-page.ts'
 import { configPage } from './config-page.ts'

@@ -51,7 +51,7 @@ export const schemaPage = (
     )
     .map(([page]) => `[${page}](schema-${page}.md)`)
   return referencePage(
-    { title: `Schema: ${name.replaceAll('-', ' ')}`, from: 'packages/cli/build/report-schemas.mjs' },
+    { title: `Schema: ${name.replaceAll('-', ' ')}`, from: 'packages/engine/schema.mjs' },
     schema.description ?? '',
     `The schema itself is \`restate-preflight/dist/schema/${name}-v2.schema.json\`.`,
     linked.length === 0 ? '' : `For shared types, see ${linked.join(', ')}.`,

@@ -1,7 +1,7 @@
 import { allClustersReport, allClustersStatus } from '@restate-preflight/engine'
+import { reportSchemas } from '@restate-preflight/engine/schema'
 import { Ajv } from 'ajv'
 import { describe, expect, it } from 'vitest'
-import { reportSchemas } from '../../cli/build/report-schemas.mjs'
 import { json } from '../src/index.ts'
 import { history } from './history-reports.ts'
 import { diff, gets, list, many, versions } from './metadata-reports.ts'

@@ -1,4 +1,4 @@
-/** The JSON schemas of everything that `-o json` prints, made from the types of the reports. */
+/** The JSON schemas of everything that `-o json` prints. Only the build and tests use this file, which also reads the types of the features. */
 import { fileURLToPath } from 'node:url'
 import { createGenerator } from 'ts-json-schema-generator'
 
@@ -32,8 +32,8 @@ const here = (path) => fileURLToPath(new URL(path, import.meta.url))
 /** The schemas by name. They allow additional properties, because later versions may add some. */
 export const reportSchemas = () => {
   const generator = createGenerator({
-    path: here('../../{engine,deployments,maintenance,node-settings}/src/index.ts'),
-    tsconfig: here('../../engine/tsconfig.lib.json'),
+    path: here('../{engine,deployments,maintenance,node-settings}/src/index.ts'),
+    tsconfig: here('tsconfig.lib.json'),
     additionalProperties: true,
     skipTypeCheck: true,
     topRef: false,
