@@ -73,7 +73,7 @@ describe('an Admin API that requires a token', () => {
     const { stdout, exitCode } = await preflight(['check', '-s', cluster.addresses[0] ?? ''], {
       env: { ...env, RESTATE_ADMIN_URL: url },
     })
-    expect(words(stdout)).toMatch(/Not checked: services, because port \d+ requires a token\./)
+    expect(words(stdout)).toMatch(/services: not checked \(port \d+ requires a token\)/)
     expect(exitCode).toBe(0)
   })
 

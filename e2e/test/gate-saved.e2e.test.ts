@@ -32,7 +32,9 @@ describe('a gate on a saved snapshot or report', () => {
       const { exitCode, stdout, stderr } = await gate(...judged)
       expect({ exitCode, stdout }).toEqual({ exitCode: 3, stdout: '' })
       const minute = expires.slice(0, 16).replace('T', ' ')
-      expect(stderr).toContain(`health/node-alive (repair expired at ${minute} UTC); check again`)
+      expect(stderr.replaceAll('\n', ' ')).toContain(
+        `health/node-alive (repair expired at ${minute} UTC); check again`,
+      )
     })
 
     it('does not run the command for the report either, and shows the rule', async () => {
@@ -58,7 +60,9 @@ describe('a gate on a saved snapshot or report', () => {
       const report = await reportOf('narrow.json', ...narrow)
       const { exitCode, stdout, stderr } = await gate('pre-deploy', '--report', report)
       expect({ exitCode, stdout }).toEqual({ exitCode: 3, stdout: '' })
-      expect(stderr).toMatch(/not in the report: \S+\/\S+, \S+\/\S+, \S+\/\S+ and \d+ more · exit 3$/m)
+      expect(stderr.replaceAll('\n', ' ')).toMatch(
+        /Inconclusive: not in the report: \S+\/\S+, \S+\/\S+, \S+\/\S+ and \d+ more (?:· )?exit 3\b/,
+      )
       expect((await gate(...narrow, '--report', report)).stdout).toBe('deployed')
     })
 

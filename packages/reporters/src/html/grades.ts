@@ -25,12 +25,12 @@ export const gradeTiles = (report: Report): Markup | null => {
       </li>`,
   )
   if (graded.length + unchecked.length === 0) return null
-  return html`<figure class="grades">
+  return html`<section class="grades" aria-label="Grades">
     <ul>
       ${graded}${unchecked}
     </ul>
-    <figcaption class="faint">${gradeScale}</figcaption>
-  </figure>`
+    <p class="faint">${gradeScale}</p>
+  </section>`
 }
 
 /** The grades of the plugins in one line, for lists of clusters and audits. */

@@ -41,7 +41,7 @@ ul, ol { padding-left: 1.3rem }
 .grades .good { background: var(--good-tint) } .grades .warning { background: var(--warning-tint) } .grades .bad { background: var(--bad-tint) }
 .grades b { position: absolute; left: 0; top: .55rem; width: 4rem; font-size: 2.6rem; line-height: 1.15; text-align: center }
 .grades li > :not(b) { display: block; color: var(--ink) } .grades li > span { font-size: .85rem; line-height: 1.35 } .grades span > span { white-space: nowrap }
-.grades figcaption { margin-top: .4rem; font-size: .85rem }
+.grades > p { margin-top: .4rem; font-size: .85rem }
 .note { margin-top: 1rem; padding: .8rem 1.1rem; border-radius: .5rem; border: 1px solid var(--line); background: var(--panel) }
 .steps li { margin-top: .3rem } .steps pre { padding: .3rem .6rem }
 nav ul { display: flex; flex-wrap: wrap; gap: .3rem 1.2rem; list-style: none; padding: 0; margin-top: .75rem; font-size: .9rem }
@@ -98,9 +98,10 @@ footer { margin-top: 3rem; padding-top: 1rem; border-top: 1px solid var(--line);
   :is(#gaps, #checks, #registered .wide) thead { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }
   #registered .wide tbody tr { display: flex; flex-wrap: wrap; column-gap: .9rem } #registered .wide tbody th { width: 100% }
   #registered .wide td:empty { display: none } td[data-label]::before { content: attr(data-label) " "; color: var(--faint) }
+  body > nav ul { flex-wrap: nowrap; overflow-x: auto; white-space: nowrap } .hero { line-height: 1.4 } h2 { margin-top: 1.2rem }
   .grades ul { grid-template-columns: 1fr 1fr; gap: .35rem; margin-top: .5rem } .grades li { min-height: 0; padding: .3rem .4rem .3rem 2.5rem }
   .grades b { top: .25rem; width: 2.5rem; font-size: 1.8rem } .grades li > strong { font-size: .9rem; line-height: 1.3 }
-  .grades li > span, .grades figcaption { font-size: .75rem; line-height: 1.25 } .grades li > .why { display: none }
+  .grades li > span, .grades > p { font-size: .75rem; line-height: 1.25 } .grades li > .why { display: none }
   .stacked :is(table, caption, tbody) { display: block } .stacked thead { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }
   .stacked tbody tr { display: flex; flex-wrap: wrap; gap: .1rem .9rem; padding: .4rem 0; border-top: 1px solid var(--line) }
   .stacked .wide tbody :is(th, td) { padding: 0; border: 0; min-width: 0; white-space: normal } .stacked tbody th { width: 100% }

@@ -73,6 +73,7 @@ export const clusterMarkOf = ({
   healthy,
   changing,
   waived,
+  advisory,
   outages,
   others,
 }: ClusterSummary): { readonly glyph: string; readonly tone: StatusTone } => {
@@ -83,7 +84,9 @@ export const clusterMarkOf = ({
       tone: verdict === 'failing' ? 'bad' : 'warning',
     }
   const isWell =
-    verdict === 'ok' && waived + outages === 0 && !others.some(({ needsAttention }) => needsAttention)
+    verdict === 'ok' &&
+    waived + advisory + outages === 0 &&
+    !others.some(({ needsAttention }) => needsAttention)
   return isWell
     ? { glyph: verdictGlyphs.ok, tone: 'good' }
     : { glyph: verdictGlyphs.degraded, tone: 'warning' }
