@@ -131,7 +131,7 @@ describe('queries', () => {
     const [asked, closed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
     const paths: string[] = []
     const queries: string[] = []
-    const server = await serve(async (request, response) => {
+    const server = await serve((request, response) => {
       const lists = {
         version: '1.8.1',
         max_admin_api_version: 3,
@@ -141,10 +141,12 @@ describe('queries', () => {
       }
       paths.push(request.url ?? '')
       if (request.url !== '/query') return void response.end(JSON.stringify(lists))
-      queries.push(/restate-preflight: (\w+)/.exec(await text(request))?.[1] ?? '')
       response.on('close', closed.resolve)
-      if (answers) response.end('{"rows":[{"count":0}]}')
-      asked.resolve()
+      void text(request).then((body) => {
+        queries.push(/restate-preflight: (\w+)/.exec(body)?.[1] ?? '')
+        if (answers) response.end('{"rows":[{"count":0}]}')
+        asked.resolve()
+      }, closed.resolve)
     })
     const admin = async () => ({ url: server.url, tls: {}, timeoutMs: 600_000 })
     return { ...server, admin, paths, queries, asked: asked.promise, closed: closed.promise }

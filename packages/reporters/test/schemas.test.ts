@@ -49,7 +49,7 @@ describe('the published schemas', () => {
 
   it('accept additional fields, and refuse another major version and missing fields', () => {
     const [build] = Object.values(scenarios)
-    const report = JSON.parse(json(build?.() as never)) as Readonly<Record<string, unknown>>
+    const report = JSON.parse(json(build?.())) as Readonly<Record<string, unknown>>
     const { verdict: _, ...without } = report
     const of = (changed: unknown) => mistakes('report', JSON.stringify(changed)).length
     expect(of({ ...report, schemaVersion: '2.7.0', weather: 'fair' })).toBe(0)
