@@ -1,4 +1,4 @@
-import { renameSync } from 'node:fs'
+import { existsSync, renameSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { serverBinary } from '@restate-preflight/local-cluster'
 import { describe, expect, it } from 'vitest'
@@ -26,11 +26,13 @@ describe.each([
   ['d66bca4f', 24, '--config own.yaml --from snapshot-half-fails.json'],
   ['8040610f', 22, '--config plugin.yaml --from snapshot-failing.json'],
   ['18532c08', 12, '--config plugin.yaml --from snapshot-healthy.json'],
+  ['1407f362', 11, 'audit --config own.yaml --from snapshot-healthy.json'],
 ])('the command lines of %s', (commit, count, failing) => {
   const files = release(commit)
   // Under their own names, each run would find them.
   renameSync(files.path('restate-preflight.config.yaml'), files.path('own.yaml'))
-  renameSync(files.path('waivers.yaml'), files.path('accepted.yaml'))
+  if (existsSync(files.path('waivers.yaml')))
+    renameSync(files.path('waivers.yaml'), files.path('accepted.yaml'))
   const run = (line: string) =>
     preflight(line.split(' '), {
       cwd: files.path('.'),

@@ -22,6 +22,7 @@ it.each([
   ['d66bca4f', '9a0f7a8b327ac444'],
   ['8040610f', '26a6197a5cc59ada'],
   ['18532c08', '9d2625426fffa820'],
+  ['1407f362', '7f1979aaf54536e6'],
 ])('the files of %s are unchanged', (commit, digest) => {
   const hash = createHash('sha256')
   for (const name of globSync('**/*.*', { cwd: fixture(`releases/${commit}`) }).toSorted())
@@ -34,7 +35,7 @@ describe('the table of results', () => {
     const codes = results.map(({ cluster, run, earlier }) => [cluster, run, earlier])
     const digest = createHash('sha256').update(JSON.stringify(codes)).digest('hex').slice(0, 16)
     expect(digest, 'Update it only for new lines or a new release').toMatchInlineSnapshot(
-      `"82290fb1afc9be82"`,
+      `"6c0845df9b542fb1"`,
     )
   })
 

@@ -44,6 +44,7 @@ describe('the installed package keeps what earlier releases offered:', () => {
     release('d66bca4f'),
     release('8040610f'),
     release('18532c08'),
+    release('1407f362'),
   ]
     .map((one) => one.json<Surface>('surface.json'))
     .reduce((a, b) => ({
