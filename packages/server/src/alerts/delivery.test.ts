@@ -37,7 +37,7 @@ const delivery = (webhook: Webhook, given?: Outbox) => {
       log: (line) => lines.push(line),
       now: () => seconds * 1_000,
     })
-  return { lines, turnAt }
+  return { lines, turnAt, add: (next: Alert) => memory.add(receiver.id, next) }
 }
 
 describe('a delivery', () => {
@@ -58,6 +58,35 @@ describe('a delivery', () => {
       `an alert could not be sent to ${host}: status ${status}`,
       `alerts are sent to ${host} again`,
     ])
+  })
+
+  it('sends a short form of an alert that is too long for the receiver', async () => {
+    await using receiver = await startReceiver()
+    receiver.answers.push([413])
+    await delivery(webhookAt(receiver.url)).turnAt(0)
+    expect(receiver.alerts()).toMatchObject([{ id: alert.id, answer: alert.answer, findings: [] }])
+  })
+
+  it('keeps an alert that is refused in any form, and skips it as soon as a later one is accepted', async () => {
+    await using receiver = await startReceiver()
+    const { turnAt, add, lines } = delivery(webhookAt(receiver.url))
+    receiver.answers.push([400], [400])
+    await turnAt(0)
+    const later = { ...alert, id: 'later' }
+    add(later)
+    receiver.answers.push([400], [400], [400])
+    for (const at of [1, 1_000]) await turnAt(at)
+    expect(receiver.alerts()).toEqual([later])
+    expect(lines).toContain(`${new URL(receiver.url).host} refuses the alert ${alert.id}, so it is skipped`)
+  })
+
+  it('loses no alert while a receiver refuses all of them', async () => {
+    await using receiver = await startReceiver()
+    const { turnAt, add } = delivery(webhookAt(receiver.url))
+    add({ ...alert, id: 'later' })
+    receiver.answers.push([400], [400], [400], [400], [400])
+    for (const at of [0, 5]) await turnAt(at)
+    expect(receiver.alerts()).toEqual([alert, { ...alert, id: 'later' }])
   })
 
   it('sends headers and credentials after a redirect only to the same origin', async () => {

@@ -48,8 +48,9 @@ const maxDetailed = 5
 
 const details = ({ findings, waivers, fix: first }: Alert): readonly string[] => [
   ...findings.map(({ summary, details: found, fix, isNew }, index) => {
+    const isRepeated = fix === first || findings.slice(0, index).some((one) => one.isNew && one.fix === fix)
     const more = isNew
-      ? [index < maxDetailed && found, fix && fix !== first && `Fix: ${fix}`].filter(Boolean)
+      ? [index < maxDetailed && found, fix && !isRepeated && `Fix: ${fix}`].filter(Boolean)
       : []
     return more.length === 0 ? summary : `${summary}. ${more.join(' ')}`
   }),
