@@ -7,6 +7,7 @@ import {
   parseReport,
   type ComparedRun,
   type Difference,
+  type NodeReport,
 } from '@restate-preflight/engine'
 import type { Recording } from '@restate-preflight/core/host'
 import { afterAll, describe, expect, it } from 'vitest'
@@ -75,6 +76,22 @@ describe('two snapshots', () => {
     )
     const found = differences.filter(({ area, before: old }) => area === 'finding' && old === null)
     expect(found.map(({ id }) => id)).toContain('health/node-alive:no-answer:node=N3')
+  })
+
+  it('differ in the address that a node advertises, and not in how the user has spelled it', async () => {
+    const report = await judge(recordingOf('healthy'))
+    const changedBy = (change: (node: NodeReport) => NodeReport) => {
+      const other = { ...report, cluster: { ...report.cluster, nodes: report.cluster.nodes.map(change) } }
+      const [before, after] = [report, other].map(
+        (one) => ({ name: '', kind: 'report', report: one, contents: null }) as const,
+      )
+      return new Set(compare(before!, after!).differences.map(({ what }) => what))
+    }
+    const address = 'http://localhost:5122'
+    expect(changedBy((node) => ({ ...node, address }))).toEqual(new Set())
+    expect(changedBy((node) => ({ ...node, registered: { ...node.registered!, address } }))).toEqual(
+      new Set(['address']),
+    )
   })
 
   it('are compared by name if their tokens come from the same key', async () => {

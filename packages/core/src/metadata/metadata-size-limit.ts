@@ -26,14 +26,18 @@ export const findValueLimit = (
     settings.size === 0
       ? statedBytes !== undefined
       : settings.values().some((one) => one['metadata-client.type'] === 'etcd')
-  const bytes = statedBytes ?? etcdDefaultBytes
+  const bytes = Math.min(statedBytes ?? etcdDefaultBytes, etcdClientBytes)
   if (!usesEtcd || bytes >= (own ?? Infinity)) return ofRestate
-  if (statedBytes !== undefined)
-    return { bytes, source: 'etcd', note: 'The limit of etcd is stated in `etcdMaxRequestBytes`.' }
+  if (statedBytes !== undefined) {
+    const note = statedBytes > bytes ? unreadable : 'The limit of etcd is stated in `etcdMaxRequestBytes`.'
+    return { bytes, source: 'etcd', note }
+  }
   const state = 'State its `--max-request-bytes` as `etcdMaxRequestBytes` in the configuration.'
-  return stored.values().some((value) => (value?.bytes ?? 0) > bytes)
-    ? ofRestate && { ...ofRestate, note: `The limit of etcd is unknown, and can be lower. ${state}` }
-    : { bytes, source: 'assumed', note: `The limit of etcd is assumed to be its default. ${state}` }
+  if (stored.values().every((value) => (value?.bytes ?? 0) <= bytes))
+    return { bytes, source: 'assumed', note: `The limit of etcd is assumed to be its default. ${state}` }
+  const note = `The limit of etcd is unknown, and can be lower. ${state}`
+  if (ofRestate !== null && ofRestate.bytes <= etcdClientBytes) return { ...ofRestate, note }
+  return { bytes: etcdClientBytes, source: 'etcd', note: `${unreadable} ${note}` }
 }
 
 /** `findValueLimit` for a snapshot. */
@@ -45,6 +49,9 @@ export const valueLimitIn = (snapshot: Snapshot): ValueLimit | null =>
   )
 
 const etcdDefaultBytes = 1.5 * 2 ** 20
+/** Restate writes larger values if etcd allows them, and has no services after its next start. */
+const etcdClientBytes = 4 * 2 ** 20
+const unreadable = 'Restate cannot read values above 4 MiB from etcd.'
 
 /**
  * The size in bytes from which nodes reject a metadata value. Any node can write the next value, so the lowest limit counts. Null if no node

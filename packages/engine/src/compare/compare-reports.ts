@@ -134,10 +134,16 @@ const roleNames = {
 const partitionsOf = ({ partitions }: NodeReport): string =>
   partitions == null ? 'unknown' : `${partitions.leads} led, ${partitions.follows} followed`
 
+/** The address through which a node was read depends on how the user has spelled it. */
+const advertisedAddress = (before: NodeReport, after: NodeReport): readonly Property[] => {
+  const [old, now] = [before.registered?.address, after.registered?.address]
+  return old === undefined || now === undefined ? [] : [['address', old, now]]
+}
+
 const registration = (before: NodeReport, after: NodeReport): readonly Property[] => [
   ['name', before.name, after.name],
   ['generation', String(before.generation), String(after.generation)],
-  ['address', before.address, after.address],
+  ...advertisedAddress(before, after),
   ['location', before.location ?? 'none', after.location ?? 'none'],
   ['roles', before.roles.join(', '), after.roles.join(', ')],
   ['version', before.version ?? 'unknown', after.version ?? 'unknown'],

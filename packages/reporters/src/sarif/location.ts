@@ -24,8 +24,10 @@ export const locationOf = ({ targets }: Finding, { cluster, run }: Pick<Report, 
 })
 
 /**
- * The name in the configuration, or else the cluster's own, which can be the same for several clusters. If no node answers, the results
- * are kept apart, because GitHub would close the alerts that are missing in them.
+ * The name in the configuration, or else the cluster's own, which can be the same for several clusters. The Admin API shows no name, so
+ * its URL stands in. If nothing answers, the results are kept apart, because GitHub would close the alerts that are missing in them.
  */
-export const clusterPart = ({ cluster, run }: Pick<Report, 'cluster' | 'run'>): string =>
-  cluster.name === null ? 'unknown' : (run.cluster ?? cluster.name)
+export const clusterPart = ({ cluster, run }: Pick<Report, 'cluster' | 'run'>): string => {
+  const own = cluster.name ?? (cluster.lifecycle.state === 'not-examined' ? run.adminUrl : undefined)
+  return own === undefined ? 'unknown' : (run.cluster ?? own)
+}

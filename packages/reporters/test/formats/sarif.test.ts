@@ -112,6 +112,23 @@ describe('SARIF', () => {
     expect(named.results[0]?.locations[0]?.physicalLocation.artifactLocation.uri).toBe('restate-cluster/prod')
   })
 
+  it('separates clusters that were read through their Admin API alone', () => {
+    const { run, cluster, ...report } = mixed()
+    const unnamed = {
+      ...cluster,
+      name: null,
+      lifecycle: { ...cluster.lifecycle, state: 'not-examined' },
+    } as const
+    const categories = ['http://a:9070', 'http://b:9070'].map((adminUrl) => {
+      const { id } = runIn(
+        sarif({ ...report, cluster: unnamed, run: { ...run, adminUrl } }),
+      ).automationDetails
+      return id.split('/').slice(0, -1)
+    })
+    expect(categories[0]).toHaveLength(3)
+    expect(categories[0]).not.toEqual(categories[1])
+  })
+
   it('is not successful if a required check could not run, so that its alerts stay open', () => {
     const success = (verdict: 'failing' | 'inconclusive') =>
       runIn(sarif({ ...mixed(), verdict })).invocations[0]?.executionSuccessful

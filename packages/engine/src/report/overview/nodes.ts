@@ -26,6 +26,8 @@ export interface NodeDetail {
   } | null
   /** From nodes_config; null if the node is not registered. */
   readonly registered: {
+    /** The address that the node advertises. Missing in reports of earlier versions. */
+    readonly address?: string
     readonly storageState: StorageState
     readonly workerState: WorkerState
     readonly metadataServerState: MetadataServerState
@@ -56,6 +58,7 @@ export const nodeDetails = (snapshot: Snapshot): ((node: NodeEntry) => NodeDetai
         registered === undefined
           ? null
           : {
+              address: registered.address,
               storageState: registered.storageState,
               workerState: registered.workerState,
               metadataServerState: registered.metadataServerState,

@@ -36,6 +36,16 @@ testCheck({ describe, it }, metadataValuesFit, {
       findings: [{ message: 'large', targets: ['schema_registry'] }],
     },
     {
+      name: 'a value near what Restate can read from etcd, although etcd allows more',
+      snapshot: inEtcd(3_900_000).set(facts.etcdLimit, 10 * 2 ** 20),
+      findings: [{ message: 'large', targets: ['schema_registry'], severity: 'high' }],
+    },
+    {
+      name: 'such a value if the limit of etcd is not stated',
+      snapshot: inEtcd(3_900_000),
+      findings: [{ message: 'large', targets: ['schema_registry'], severity: 'high' }],
+    },
+    {
       name: 'a value near the assumed limit of etcd',
       snapshot: inEtcd(1_500_000),
       findings: [{ message: 'large', targets: ['schema_registry'], severity: 'medium' }],

@@ -44,11 +44,11 @@ export const metadataValuesFit = defineCheck({
     const { bytes: limitBytes = options.limitBytes, source = 'restate', note = '' } = limit ?? {}
     const share = bytes / limitBytes
     if (share < warnedShare) return
-    const sizes = `${target.id} has ${bytesText(bytes)} of ${bytesText(limitBytes)}${source === 'restate' ? '' : ` (the ${source === 'etcd' ? 'stated' : source} limit of etcd)`}`
+    const sizes = `${target.id} has ${bytesText(bytes)} of ${bytesText(limitBytes)}${source === 'restate' ? '' : ` (the ${source === 'etcd' ? 'limit with' : 'assumed limit of'} etcd)`}`
     const fix = [
       ...(source === 'assumed' ? [note] : []),
       ...(target.id === 'schema_registry' ? removeDeployments : []),
-      ...(source === 'restate' ? [] : [raiseEtcdLimit]),
+      ...(source === 'restate' || limitBytes >= 4 * 2 ** 20 ? [] : [raiseEtcdLimit]),
     ]
     const severity = share < nearlyFull || source === 'assumed' ? 'medium' : 'high'
     report('large', { key: target.id, sizes }, { severity, ...(fix.length > 0 && { fix }) })
@@ -61,7 +61,7 @@ const warnedShare = 0.8
 const nearlyFull = 0.9
 
 const raiseEtcdLimit =
-  'To make more room, raise `--max-request-bytes` on all members of etcd, and set `etcdMaxRequestBytes` to the same value.'
+  'To make more room, raise `--max-request-bytes` on all members of etcd, and set `etcdMaxRequestBytes` to the same value. Do not exceed 4 MiB: Restate cannot read larger values from etcd.'
 
 const removeDeployments = [
   {
