@@ -67,3 +67,4 @@ export {
 export { isRecord } from './words/unknown-values.ts'
 export { firstOf, instantOf } from './words/words.ts'
 export { isReplayed } from './versions/sdks.ts'
+export { failedUploadsOf } from './members/uploads.ts'

@@ -109,6 +109,8 @@ const disks = {
 
 it.each([
   ['slow idle idle idle idle idle idle quick', 'slow slow slow slow slow slow slow -'],
+  ['stall quick quick stall quick quick quick stall', `once once - ${'repeatedly '.repeat(4)}repeatedly`],
+  ['stall quick quick quick quick quick stall', 'once once - - - - once'],
   ['stall stall idle idle', 'once once once -'],
   ['stall quick stall quick quick quick quick quick quick', `once once ${'repeatedly '.repeat(6)}-`],
 ])('follows a disk through the minutes %s', async (minutes, expected) => {

@@ -45,10 +45,12 @@ export const prepare = async (
     all = false,
     forStep = all,
     read = [],
+    affordable = [],
   }: {
     readonly all?: boolean
     readonly forStep?: boolean
     readonly read?: readonly FactDefinition<unknown>[]
+    readonly affordable?: readonly string[]
   } = {},
 ): Promise<Prepared> => {
   const { skip, counted, checks, costly } = settings
@@ -69,7 +71,7 @@ export const prepare = async (
       counted,
       settings: checks,
       costly: costly || all,
-      affordable: keepOnceCheap(settings, plugins),
+      affordable: [...affordable, ...keepOnceCheap(settings, plugins)],
       onRequest: all,
       forStep,
       read,

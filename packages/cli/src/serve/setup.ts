@@ -50,7 +50,9 @@ export const setupOf = async (input: SetupInput): Promise<Setup> => {
   const preparedFor = async (own: Settings): Promise<Prepared> => {
     const known = plans.get(own.profile)
     if (known !== undefined) return known
-    const prepared = await prepare(loaded, own, { read: [facts.memberReads] })
+    // The member reads include the metrics, but the other checks of metrics would change the result of /health.
+    const affordable = ['health/snapshots-recent']
+    const prepared = await prepare(loaded, own, { read: [facts.memberReads], affordable })
     // Later errors in this file only affect single checks.
     await waiversOf(loaded, own, prepared.plugins)
     plans.set(own.profile, prepared)

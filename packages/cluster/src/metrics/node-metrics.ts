@@ -44,6 +44,8 @@ const names = {
   blocked: 'restate_partition_blocked_flare',
   stops: 'restate_partition_stop_total',
   failedDownloads: 'restate_partition_store_snapshots_download_failed_total',
+  uploads: 'restate_partition_store_snapshots_upload_total',
+  failedUploads: 'restate_partition_store_snapshots_upload_failed_total',
   poolUsage: 'restate_memory_pool_usage_bytes',
   poolCapacity: 'restate_memory_pool_capacity_bytes',
   snapshotAge: 'restate_partition_snapshot_age_seconds',
@@ -77,11 +79,13 @@ const wanted: ReadonlySet<string> = new Set([
     .flatMap((name) => [`${name}_sum`, `${name}_count`]),
 ])
 
-/** Exported only after a partition was blocked or has stopped, with a view of its partitions, after a write or a failed download, or since 1.7. */
+/** Exported only after a partition was blocked or has stopped, with a view of its partitions, after a write, an upload or a failed download, or since 1.7. */
 const onlySometimes: ReadonlySet<string> = new Set([
   names.blocked,
   names.stops,
   names.failedDownloads,
+  names.uploads,
+  names.failedUploads,
   names.snapshotAge,
   names.blobFiles,
   names.puts,
@@ -95,6 +99,7 @@ export const toNodeMetrics = (text: string): NodeMetrics | null => {
   const byName = Map.groupBy(samples, ({ name }) => name)
   const all = (name: string): readonly MetricLine[] => byName.get(name) ?? []
   const failedDownloads = total(all(names.failedDownloads)) ?? 0
+  const uploads = { succeeded: total(all(names.uploads)) ?? 0, failed: total(all(names.failedUploads)) ?? 0 }
   return {
     bytes: Buffer.byteLength(text),
     databases: databasesIn(all),
@@ -109,6 +114,7 @@ export const toNodeMetrics = (text: string): NodeMetrics | null => {
       .toSorted((a, b) => Number(a.partition) - Number(b.partition) || compareText(a.reason, b.reason)),
     ...replicaErrorsIn(all),
     ...(failedDownloads > 0 && { failedDownloads }),
+    ...(uploads.succeeded + uploads.failed > 0 && { uploads }),
     memoryPools: memoryPoolsIn(all),
     snapshotAgeSeconds: single(
       all(names.snapshotAge).filter(({ labels }) => labels.get('quantile') === '0.5'),

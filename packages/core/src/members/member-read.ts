@@ -33,6 +33,7 @@ export const memberReadOf = (snapshot: Snapshot): MemberRead => {
       storesAllLogs: loglets?.every((one) => one?.kind === 'replicated' && one.nodeset.includes(id)) ?? false,
       ...(metrics?.recentWrites && { recentWrites: metrics.recentWrites }),
       ...(metrics?.recentReadMs !== undefined && { recentReadMs: metrics.recentReadMs }),
+      ...(metrics?.uploads && { uploads: metrics.uploads }),
       ...(stores && metrics?.timings?.fsync?.count === 0 && { lacksStatistics: true }),
     }
   })

@@ -23,7 +23,7 @@ export const judgeDisks = (nodes: readonly ReadNode[], at: Instant): readonly Pa
     if (node.now.isDown) return undefined
     const mean = means[index]
     const median = mean === 'quick' ? undefined : judgeMedian(node.now, current)
-    const stall = findStall(node.now, current, at)
+    const stall = findStall(node, current, at)
     const { weakBefore } = node.now
     // A disk that was steadily slow stays so until it is measured again. A stall ends with time.
     const isSteady = weakBefore?.cause === 'disk' && weakBefore.stalls === undefined
@@ -86,7 +86,7 @@ const judgeMedian = (own: MemberCounters, all: readonly MemberCounters[]): Pace 
 
 /** The stall in this read, or an earlier one that still counts. */
 const findStall = (
-  own: MemberCounters,
+  { now: own, series }: ReadNode,
   all: readonly MemberCounters[],
   at: Instant,
 ): Slowness | undefined => {
@@ -98,8 +98,10 @@ const findStall = (
   const { longestMs: ms = 0, medianMs } = recentWrites ?? {}
   if (ms < (medianMs === null ? limits.onlyWriteMs : limits.stallMs)) return earlier
   const othersMs = Math.min(...writesOfPeers(own, all).map(({ longestMs }) => longestMs))
-  const isRecent = before?.stalled && msBetween(before.stalled.lastAt, at) <= limits.stallCountsMs.repeatedly
-  const stalled = { firstAt: isRecent ? before.stalled.firstAt : at, lastAt: at }
+  // Not every write is timed, so the reads in between may have missed their stalls.
+  const known = series.findLast((read) => read?.weakBefore?.stalled)?.weakBefore?.stalled
+  const isRecent = known !== undefined && msBetween(known.lastAt, at) <= limits.stallCountsMs.repeatedly
+  const stalled = { firstAt: isRecent ? known.firstAt : at, lastAt: at }
   const stall = { cause: 'disk', ms, othersMs, stalls: frequency(stalled), stalled } as const
   return standsOut(stall) ? stall : earlier
 }

@@ -22,6 +22,12 @@ export interface RecentWrites {
   readonly longestMs: number
 }
 
+/** How many uploads of partition snapshots a node has ended since its process started. */
+export interface UploadCounts {
+  readonly succeeded: number
+  readonly failed: number
+}
+
 /** One read of the counters of all registered nodes. Only the difference between two reads describes the present. */
 export interface MemberRead {
   readonly takenAt: Instant
@@ -51,6 +57,8 @@ export interface MemberCounters extends NodeTimings {
   readonly recentWrites?: RecentWrites | undefined
   /** The median of its reads of the store in the last minute. Missing without several reads. */
   readonly recentReadMs?: number | undefined
+  /** Missing until an upload has ended. */
+  readonly uploads?: UploadCounts | undefined
   /** Set if the node stores logs or metadata, and RocksDB does not time its fsyncs. */
   readonly lacksStatistics?: true | undefined
   /** Why the node was weak before this read. It stays weak until it is measured as quick. */

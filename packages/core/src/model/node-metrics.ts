@@ -1,5 +1,5 @@
 import type { WriteCounts } from './metadata-writes.ts'
-import type { NodeTimings, RecentWrites } from './members.ts'
+import type { NodeTimings, RecentWrites, UploadCounts } from './members.ts'
 
 /**
  * The metrics that are read from a node. They depend on the version of Restate, and some exist only after a certain event. Null means
@@ -17,6 +17,8 @@ export interface NodeMetrics {
   readonly replicaErrors?: { readonly [partition: string]: number }
   /** How many downloads of a snapshot have failed since the start of the process. Missing if none has. */
   readonly failedDownloads?: number
+  /** Missing until an upload of a snapshot has ended. */
+  readonly uploads?: UploadCounts
   readonly memoryPools: readonly MemoryPoolMetrics[] | null
   /**
    * The median age of the latest snapshots, over the partitions of this node whose latest snapshot it knows. Null if there are none;

@@ -6,6 +6,8 @@ export interface ObjectStore extends AsyncDisposable {
   readonly settings: Readonly<Record<string, string | boolean>>
   /** Rejects all requests, until it goes on. */
   pause(): void
+  /** Denies all writes, as with credentials that may only read, until it goes on. */
+  denyWrites(): void
   /** Leaves all requests unanswered, until it goes on. */
   hang(): void
   resume(): void
@@ -18,10 +20,12 @@ export const startObjectStore = async (): Promise<ObjectStore> => {
   // `startFauxqs` would listen on all interfaces.
   const server = buildApp({ logger: false })
   let isPaused = false
+  let isReadOnly = false
   let resumed: PromiseWithResolvers<void> | undefined
-  server.addHook('preHandler', async (_request, reply) => {
+  server.addHook('preHandler', async (request, reply) => {
     await resumed?.promise
     if (isPaused) return reply.code(503).send()
+    if (isReadOnly && request.method === 'PUT') return reply.code(403).send()
   })
   await server.listen({ host: '127.0.0.1', port: 0 })
   const { port } = server.server.address() as AddressInfo
@@ -40,12 +44,16 @@ export const startObjectStore = async (): Promise<ObjectStore> => {
     pause: () => {
       isPaused = true
     },
+    denyWrites: () => {
+      isReadOnly = true
+    },
     hang: () => {
       resumed = Promise.withResolvers()
     },
     resume: () => {
       resumed?.resolve()
       isPaused = false
+      isReadOnly = false
     },
     [Symbol.asyncDispose]: async () => {
       resumed?.resolve()

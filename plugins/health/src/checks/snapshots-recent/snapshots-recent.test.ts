@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
 import type { NodeSettings, ReplicaView } from '@restate-preflight/core/model'
-import { clusterBuilder, testCheck, type ClusterBuilder } from '@restate-preflight/testkit'
+import { clusterBuilder, memberReads, testCheck, type ClusterBuilder } from '@restate-preflight/testkit'
 import { describe, it } from 'vitest'
 import { withIdent, withRegistration } from '../../../test/broken-clusters.ts'
 import { withSnapshots } from '../../../test/snapshots.ts'
@@ -37,8 +37,28 @@ const oneBusyPartition = (settings: NodeSettings): ClusterBuilder =>
     'N1',
   )
 
+/** N1 retains two snapshots, so their age shows nothing. In each read, it has counted these successful and failed uploads. */
+const withUploads = (...counts: readonly (readonly [number, number])[]): ClusterBuilder => {
+  const all = counts.map(([succeeded, failed]) => ({ succeeded, failed }))
+  const reads = memberReads({ nodes: 1, reads: all.length }).map((read, index) => ({
+    ...read,
+    nodes: read.nodes.map((node) => ({ ...node, uploads: all[index] })),
+  }))
+  const settings = { ...hourly, 'worker.snapshots.num-retained': '2' }
+  return withAge(500_000, withSnapshots(clusterBuilder({ nodes: 1 }), settings, archived('40')))
+    .change(facts.metrics, (metrics) => ({ ...metrics, uploads: all.at(-1)! }), 'N1')
+    .set(facts.memberReads, reads)
+}
+
+const failing = [
+  { message: 'overdue', targets: ['N1'], data: { lag: 'n1 (N1) keeps failing to upload its snapshots' } },
+] as const
+
 testCheck({ describe, it }, snapshotsRecent, {
   passes: [
+    { name: 'uploads that failed long ago', snapshot: withUploads([9, 250], [9, 250]) },
+    { name: 'uploads that succeed again', snapshot: withUploads([4, 240], [4, 250], [5, 251]) },
+    { name: 'a hiccup of the object store', snapshot: withUploads([4, 0], [4, 2], [4, 2]) },
     { name: 'workers without a snapshot destination', snapshot: clusterBuilder() },
     {
       name: 'recent snapshots',
@@ -83,6 +103,12 @@ testCheck({ describe, it }, snapshotsRecent, {
     },
   ],
   finds: [
+    { name: 'uploads that keep failing', snapshot: withUploads([4, 246], [4, 250]), findings: failing },
+    {
+      name: 'uploads that keep failing on a version without the age',
+      snapshot: withRegistration(withUploads([0, 1], [0, 3], [0, 5]), 1, { binaryVersion: '1.6.2' }),
+      findings: failing,
+    },
     {
       name: 'snapshots that are much older than the interval',
       snapshot: withAge(18_000, withSnapshots(clusterBuilder(), hourly, archived('40'))),

@@ -1,30 +1,31 @@
 import { defineCheck, facts, freshness, restatectl } from '@restate-preflight/core'
-import { periodText, versionsWith } from '@restate-preflight/core/helpers'
-import type { ReplicaView } from '@restate-preflight/core/model'
-import { isLed, partitionsOfWorker } from '../../led-partitions.ts'
+import { failedUploadsOf, hasAbility } from '@restate-preflight/core/helpers'
+import { partitionsOfWorker } from '../../led-partitions.ts'
 import { answeredValue } from '../../silence.ts'
+import { findLag } from './lag.ts'
 import { snapshotScheduleOf } from './schedule.ts'
 
-/** Separate from `snapshots-taken`, because the age of snapshots is only in the metrics, which are large. */
+/** Separate from `snapshots-taken`, because the uploads and the age of snapshots are only in the metrics, which are large. */
 export const snapshotsRecent = defineCheck({
   id: 'health/snapshots-recent',
-  should: 'partition snapshots are as recent as their schedule requires',
+  should: 'partition snapshots are uploaded, and are as recent as their schedule requires',
   tags: ['partitions', 'metrics', 'snapshots'],
   per: 'node',
   facts: {
     ident: facts.ident,
+    register: facts.nodesConfiguration,
+    reads: facts.memberReads,
     settings: facts.settings,
     views: facts.clusterState,
     metrics: facts.metrics,
   },
-  // Earlier versions do not export the age of all snapshots.
-  applies: { restate: versionsWith('snapshot-age') },
-  absence: { reported: ['ident'], handled: ['views'] },
+  absence: { reported: ['ident'], handled: ['views'], spared: ['reads'] },
   settleMs: 10_000,
   required: false,
   options: freshness,
   messages: {
     overdue: {
+      warnsEarly: true,
       summary: '{node} {node|has|have} stopped taking snapshots',
       details: '{lag}.',
       impact:
@@ -44,58 +45,32 @@ export const snapshotsRecent = defineCheck({
     },
   },
   run(context) {
-    const { target, facts, look, nameOf, report, unknown, notApplicable } = context
+    const { target, facts, look, available, nameOf, report, unknown, notApplicable } = context
     const node = target.id
-    const { roles } = answeredValue(look('ident'), node, context)
+    const { roles, nodeId } = answeredValue(look('ident'), node, context)
     if (!roles.includes('worker')) return notApplicable('the node does not have the worker role')
+    const overdue = (lag: string): void => report('overdue', { node, lag: `${nameOf(node)} ${lag}` })
+    const [reads = []] = available('reads').values()
+    if (failedUploadsOf(reads, node) > 0) return overdue('keeps failing to upload its snapshots')
+
+    // An upload that hangs is not counted, and only shows in the age.
+    const unlessCounted = (reason: string): void => {
+      if (reads.length < 2 || facts.metrics.uploads === undefined) notApplicable(reason)
+    }
+    const version = facts.register.nodes.find(({ id }) => id === nodeId?.id)?.binaryVersion ?? null
+    if (!hasAbility(version, 'snapshot-age')) return unlessCounted('the node has uploaded no snapshot')
     const { settings } = facts
     if ((settings['worker.snapshots.destination'] ?? null) === null) return
     const schedule = snapshotScheduleOf(settings)
     if (schedule === null)
       return notApplicable('it takes no snapshots on its own: see health/snapshots-taken')
     if (schedule === undefined) return unknown(`the snapshot interval of ${nameOf(node)} cannot be read`)
-    const { partitions } = partitionsOfWorker(context)
-    // health/snapshots-taken reports a leader that cannot read its latest snapshot.
-    const known = partitions.filter(({ archivedLsn }) => archivedLsn !== null)
-    const led = known.filter(isLed)
-    const { interval, records, retained, idleRecords } = schedule
-    const dueRecords = records === null ? (idleRecords ?? 0) + 1 : (tolerated.intervals + retained) * records
-    const due = led.filter((replica) => recordsBehind(replica) >= dueRecords)
-    if (due.length === 0) return
-    const overdue = (lag: string): void => report('overdue', { node, lag: `${nameOf(node)} ${lag}` })
-    const ageSeconds = facts.metrics.snapshotAgeSeconds ?? null
-    if (interval === null) {
-      // Busy partitions get many records until their next snapshot is ready.
-      if (ageSeconds !== null && ageSeconds < tolerated.seconds)
-        return notApplicable(
-          'most snapshots are recent, and the age of a single one, which may be overdue, is not reported',
-        )
-      const behind = Math.max(...due.map(recordsBehind))
-      return overdue(`takes a snapshot every ${records} records, but has taken none for ${behind} records`)
-    }
-    // The age is the median of all known snapshots, also of partitions that the node no longer leads. So it only says something about
-    // partitions that are more than half of them: at least one of these has a snapshot of this age or older.
-    const areMost = (replicas: readonly ReplicaView[]): boolean => 2 * replicas.length > known.length
-    if (ageSeconds === null || !areMost(led))
-      return notApplicable('the node does not report the age of these snapshots')
-    if (ageSeconds < tolerated.intervals * interval.seconds + tolerated.seconds) return
-    if (idleRecords === null) {
-      return notApplicable(
-        'the snapshots are old, but the partitions may be idle, which cannot be determined with `worker.snapshots.num-retained`',
-      )
-    }
-    if (!areMost(due))
-      return notApplicable(
-        'the snapshots are old, but may belong to partitions that do not need new ones yet',
-      )
-    overdue(
-      `takes a snapshot every ${interval.text}, but has taken none for ${periodText(1_000 * ageSeconds)}`,
+    const lag = findLag(
+      schedule,
+      partitionsOfWorker(context).partitions,
+      () => facts.metrics.snapshotAgeSeconds ?? null,
     )
+    if (lag === 'unclear') unlessCounted('the age of the snapshots does not show whether one is overdue')
+    else if (lag !== null) overdue(lag.text)
   },
 })
-
-const recordsBehind = ({ lastAppliedLsn, archivedLsn }: ReplicaView): number =>
-  Number(lastAppliedLsn) - Number(archivedLsn)
-
-/** A new leader starts counting again, and at most four snapshots are taken at a time. */
-const tolerated = { intervals: 3, seconds: 300 }
