@@ -7,6 +7,7 @@ import { handlersExist } from './checks/handlers-exist/handlers-exist.ts'
 import { noDeadlocks } from './checks/no-deadlocks/no-deadlocks.ts'
 import { operatorReady } from './checks/operator-ready/operator-ready.ts'
 import { protocolSupported } from './checks/protocol-supported/protocol-supported.ts'
+import { servicesKept } from './checks/services-kept/services-kept.ts'
 import { subscriptionsDeliver } from './checks/subscriptions-deliver/subscriptions-deliver.ts'
 import { subscriptionsUnique } from './checks/subscriptions-unique/subscriptions-unique.ts'
 
@@ -24,6 +25,7 @@ export default definePlugin(
     noDeadlocks,
     subscriptionsDeliver,
     subscriptionsUnique,
+    servicesKept,
   ],
   { name: '@restate-preflight/plugin-services', version: '0.1.4' },
 )

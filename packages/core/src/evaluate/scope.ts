@@ -29,9 +29,9 @@ export const outOfScope = (check: Check, snapshot: Snapshot): string | null => {
   return isAboutServices(check) ? whyServicesAreLeftOut(snapshot) : null
 }
 
-/** A check without facts uses the lifecycle. */
+/** A check without facts about the present uses the lifecycle. */
 const needsNodes = (check: Check): boolean => {
-  const used = Object.values(check.facts)
+  const used = Object.values(check.facts).filter(({ id }) => id !== facts.earlierSnapshot.id)
   return (
     used.length === 0 || used.some((fact) => fact.scope !== 'services' && collectorOf(fact) === undefined)
   )

@@ -27,6 +27,18 @@ export interface EarlierSnapshot {
   readonly metadata?: EarlierMetadata
   /** The recent terms of the metadata store, the oldest first; missing in snapshots of older versions. */
   readonly terms?: readonly TermSample[]
+  /** The services in the last run that saw any. Missing if none did, or if the cluster has had none for a day. */
+  readonly services?: EarlierServices | undefined
+}
+
+/** The registered services in an earlier run. */
+export interface EarlierServices {
+  readonly seenAt: Instant
+  readonly count: number
+  /** The name of one of them. */
+  readonly example: string
+  /** Their highest number in the week before, and when it was last seen. */
+  readonly peak: { readonly count: number; readonly seenAt: Instant }
 }
 
 /** The parts of the metadata that are compared with a later snapshot, if they were ever read. */

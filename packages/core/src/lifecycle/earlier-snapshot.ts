@@ -1,5 +1,5 @@
 import { derived } from '../facts/derived.ts'
-import type { EarlierSnapshot } from '../facts/earlier-run-facts.ts'
+import type { EarlierServices, EarlierSnapshot } from '../facts/earlier-run-facts.ts'
 import { facts } from '../facts/facts.ts'
 import { dayMs } from '../words/quantities.ts'
 import type { Instant } from '../model/index.ts'
@@ -43,7 +43,24 @@ export const earlierSnapshotOf = (snapshot: Snapshot): EarlierSnapshot => {
     // Versions, features and policies of another cluster cannot be compared.
     metadata: earlierMetadataOf(snapshot, before?.fingerprint === fingerprint ? before?.metadata : undefined),
     terms: recentTerms(termReadingOf(snapshot)),
+    services: lastServices(snapshot, before?.services),
   }
+}
+
+const lastServices = (
+  snapshot: Snapshot,
+  before: EarlierServices | undefined,
+): EarlierServices | undefined => {
+  const services = valueOf(snapshot, facts.services)
+  if (services === undefined) return before
+  const seenAt = snapshot.takenAt
+  const isWithin = (days: number, { seenAt: then }: { readonly seenAt: Instant }): boolean =>
+    Date.parse(seenAt) - Date.parse(then) < days * dayMs
+  const [first] = services
+  if (first === undefined) return before !== undefined && isWithin(1, before) ? before : undefined
+  const count = services.length
+  const hasShrunk = before !== undefined && before.peak.count > count && isWithin(7, before.peak)
+  return { seenAt, count, example: first.name, peak: hasShrunk ? before.peak : { count, seenAt } }
 }
 
 /** Otherwise, a run after the next would compare the new cluster with itself, and all would seem well. */
