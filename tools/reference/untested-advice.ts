@@ -79,6 +79,7 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
       'services/calls-succeed many-stuck',
       'services/calls-succeed new-delay',
       'services/calls-succeed new-error',
+      'services/calls-succeed no-answer',
       'services/calls-succeed returned-error',
       'services/calls-succeed slow',
     ],

@@ -70,6 +70,7 @@ describe('the texts of checks', async () => {
             unsettles: __,
             warnsEarly: _early,
             canExpire: _expires,
+            isInconclusive: _inconclusive,
             ...parts
           }) => [...Object.entries(parts), ...fix.map((step) => ['fix', step] as const)],
         )

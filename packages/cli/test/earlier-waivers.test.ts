@@ -23,6 +23,7 @@ const splits = [
   ['services/calls-succeed:new-error', 'loop-stopped'],
   ['services/calls-succeed:returned-error', 'loop-stopped'],
   ['services/calls-succeed:many-end-in-error', 'few-errors'],
+  ['services/calls-succeed:few-end', 'no-answer'],
   ['services/calls-succeed:new-delay', 'hanging'],
   ['services/calls-succeed:left-hanging', 'hanging'],
 ] as const

@@ -286,6 +286,7 @@ const partsOfMessage: readonly string[] = [
   'unsettles',
   'warnsEarly',
   'canExpire',
+  'isInconclusive',
 ]
 
 /**

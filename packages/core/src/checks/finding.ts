@@ -99,6 +99,8 @@ export interface Finding {
   readonly warnsEarly?: true
   /** Set if it also ends when Restate deletes the calls that show it. */
   readonly canExpire?: true
+  /** Set if it leaves open whether calls work. A run that it does not fail is then inconclusive. */
+  readonly isInconclusive?: true
   /** Set if the finding has the higher severity of its consequences, and names them. */
   readonly note: string | null
   /** When recorded runs showed the finding. Missing unless the run was recorded with `--record`. */

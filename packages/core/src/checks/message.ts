@@ -36,6 +36,8 @@ export interface Message {
   readonly warnsEarly?: true
   /** Whether it rests on calls that Restate deletes after some time, so that its end does not show a repair. */
   readonly canExpire?: true
+  /** Whether it leaves open if calls work. A run that it does not fail is then inconclusive. */
+  readonly isInconclusive?: true
 }
 
 /** The texts of a finding, with all values. */

@@ -106,6 +106,7 @@ export interface HandlerDoubt extends Pick<
    * - `few-errors`: a known error has become more frequent, but in few calls.
    * - `new-delay`: it has new late calls.
    * - `few-succeed`, `few-end`: few or none of its calls succeed, or end at all.
+   * - `no-answer`: its service has never sent anything for any of its calls.
    * - `hanging`, `left-hanging`: some of its calls hang, or those of an earlier release still do.
    * - `loop-stopped`: a loop of delayed calls has ended with an error.
    */
@@ -116,6 +117,7 @@ export interface HandlerDoubt extends Pick<
     | 'new-delay'
     | 'few-succeed'
     | 'few-end'
+    | 'no-answer'
     | 'hanging'
     | 'left-hanging'
     | 'loop-stopped'

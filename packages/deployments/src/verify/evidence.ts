@@ -2,7 +2,7 @@ import { type ActionText, compareText, type Snapshot } from '@restate-preflight/
 import { handlerKey, type HandlerVerdict, handlerVerdicts } from '@restate-preflight/core/host'
 import type { CallGroup } from '@restate-preflight/core/model'
 import { findDowntime } from './downtime.ts'
-import { codeOf, type ServiceRelease } from './release.ts'
+import { codeOf, isSuperseded, type ServiceRelease } from './release.ts'
 import { ownCallsOf } from './rollout.ts'
 import { intendedRefusals, type SmokeState } from './smoke-calls.ts'
 import { verifiedHandler } from './verified-handler.ts'
@@ -17,6 +17,8 @@ export interface Watch {
   readonly forSeconds: number
   readonly leftSeconds: number
   readonly smoke?: SmokeState | undefined
+  /** Whether a newer deployment already got the new calls of all its services when the run began. */
+  readonly wasSuperseded?: boolean | undefined
 }
 
 /** All that the rules see of one read. */
@@ -75,6 +77,6 @@ export const evidenceOf = (snapshot: Snapshot, release: ServiceRelease, watch: W
     handlers,
     settledCalls: handlers.reduce((sum, { after }) => sum + after.calls - (after.open ?? 0), 0),
     provenCalls: verdicts.reduce((sum, own) => sum + ownCallsOf(own, watch.aloneSeconds), 0),
-    isSuperseded: release.services.every(({ later }) => later !== undefined),
+    isSuperseded: isSuperseded(release),
   }
 }

@@ -25,7 +25,7 @@ import { calledServiceFails, stepFails } from './effect-rules.ts'
 import { evidenceOf, type ReleaseEvidence, type ReleaseRule, type Ruling, type Watch } from './evidence.ts'
 import { keysAreHeld } from './held-keys.ts'
 import { inheritanceIn } from './inheritance.ts'
-import { passed } from './pass.ts'
+import { passed, wasSuperseded } from './pass.ts'
 import { rateWarnings } from './rate-changes.ts'
 import { rateHint } from './rate.ts'
 import { notesOn, unseenNotes } from './release-words.ts'
@@ -95,6 +95,7 @@ const rules: readonly ReleaseRule[] = [
   firstCallsAreOpen,
   oldCodeMayAnswer,
   callsAreTooFew,
+  wasSuperseded,
 ]
 
 /** The result if the run ended now. `readable` is the last earlier read that has shown the calls, or else the deployments. */

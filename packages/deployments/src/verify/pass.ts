@@ -9,10 +9,28 @@ import {
   thresholds,
 } from '@restate-preflight/core/host'
 import { handlerNames } from '../calls-text.ts'
-import type { ReleaseEvidence, Ruling } from './evidence.ts'
+import type { ReleaseEvidence, ReleaseRule, Ruling } from './evidence.ts'
 import { awaitedByPass } from './patience.ts'
 import { namesOf } from './release-words.ts'
 import { rolloutNotes, staleAgeOf } from './rollout.ts'
+
+/** Its calls are from the past, and say nothing about what callers get now. A rollback without `--force` looks like this. */
+export const wasSuperseded: ReleaseRule = ({ wasSuperseded, release }) => {
+  if (wasSuperseded !== true) return undefined
+  const { id, address } = release.deployment
+  return {
+    result: 'inconclusive',
+    rule: 'superseded',
+    because: `${id} was already replaced when the run began`,
+    steps: [
+      {
+        text: 'If you meant to go back to it, see how to register it again:',
+        command: preflight('can-i', 'register', address),
+      },
+    ],
+    waitsFor: null,
+  }
+}
 
 /** The ruling if no rule objects. */
 export const passed = (evidence: ReleaseEvidence): Ruling => {

@@ -50,6 +50,10 @@ export const releaseOf = (
   }
 }
 
+/** Whether newer deployments get the new calls of all its services. */
+export const isSuperseded = ({ services }: ServiceRelease): boolean =>
+  services.every(({ later }) => later !== undefined)
+
 /** Whether the code has replaced other code at its address without a registration. */
 export const isUnregistered = ({
   deployment,

@@ -119,6 +119,21 @@ describe('verify', () => {
     })
   })
 
+  it('does not pass a deployment that was already superseded, although its calls were good', async () => {
+    const working = released({ calls: [old(900), calls(60, [0, 25])] })
+    const replaced = working.set(facts.deployments, [
+      first,
+      second,
+      deployment({ id: 'dp_3', createdAt: at(30) }),
+    ])
+    expect(await verified([replaced], { deployment: 'dp_2' })).toMatchObject({
+      exitCode: 3,
+      rule: 'superseded',
+    })
+    const before = released({ calls: [old(900), fresh(5)] })
+    expect(await verified([before, replaced], { deployment: 'dp_2' })).toMatchObject({ exitCode: 0 })
+  })
+
   it('rejects a deployment that is not registered', async () => {
     await expect(verified([released({})], { deployment: 'http://cart-v9:9080' })).rejects.toMatchObject({
       code: 'RP1052',

@@ -8,7 +8,7 @@ import {
 } from '@restate-preflight/engine/parts'
 import type { VerifyProgress } from './find-release.ts'
 import { judgeRelease, type ReleaseResult, verifyFacts } from './judge-release.ts'
-import { releaseOf, type ServiceRelease } from './release.ts'
+import { isSuperseded, releaseOf, type ServiceRelease } from './release.ts'
 import { serverTimeOf } from './rollout.ts'
 import type { SmokeState } from './smoke-calls.ts'
 
@@ -54,6 +54,7 @@ export const watching =
       forSeconds: kept.forMs / 1_000,
       leftSeconds: leftMs / 1_000,
       smoke,
+      wasSuperseded: isSuperseded(kept.release),
     }
     const judged = judgeRelease(read.snapshot, asOf(read.snapshot, kept.release), watch, kept.readable)
     const last = judged.rule === 'unread' && kept.last?.result === 'failed' ? kept.last : judged

@@ -1,6 +1,10 @@
 import { calls, some } from '@restate-preflight/engine/test/traffic'
 import { busyView, fresh, old } from '../releases.ts'
-import { error, hang, hoursOld, later, poll, queue, retry, wait, type Case } from './parts.ts'
+import { error, hang, hoursOld, later, limited, poll, queue, retry, wait, type Case } from './parts.ts'
+
+const unanswered = { ...hang, deployment: null }
+const behindFailure = { ...unanswered, open: 'behind-failure' } as const
+const minutesOld = { ageSeconds: 240 }
 
 /** Calls that are retried, hang, wait or are slow. */
 export const delayCases: readonly Case[] = [
@@ -58,6 +62,35 @@ export const delayCases: readonly Case[] = [
     ],
     '',
     'works',
+  ],
+  [
+    'first calls that get no answer for minutes',
+    [fresh(30, unanswered)],
+    'no-answer',
+    'undecided',
+    minutesOld,
+  ],
+  ['a few such calls', [fresh(6, unanswered)], 'few-end', 'undecided', minutesOld],
+  ['first calls that sleep for minutes', [fresh(30, wait)], '', 'works', minutesOld],
+  ['first calls whose step takes minutes', [fresh(30, hang)], '', 'too-few-calls', minutesOld],
+  [
+    'first calls without an answer, within their configured duration',
+    [fresh(30, unanswered)],
+    '',
+    'too-few-calls',
+    { ...minutesOld, ...limited({ durationSeconds: 600 }) },
+  ],
+  [
+    'keys that are locked while a batch job calls the others',
+    [old(80), calls(19, [2, 30], behindFailure), calls(21, [40, 58])],
+    'many are stuck',
+    'does-worse',
+  ],
+  [
+    'one locked key among many others',
+    [old(80), calls(4, [2, 6], behindFailure), calls(200, [8, 58])],
+    '',
+    'no-worse',
   ],
   ['first calls that get no answer', [fresh(6, { ...hang, deployment: null })], 'few-end', 'undecided'],
   [

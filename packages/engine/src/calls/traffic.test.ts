@@ -51,6 +51,22 @@ it('puts the worst first, and sums up each service', () => {
   expect(services).toMatchObject([{ service: 'Cart', state: 'outage', calls: 906, failed: 5, open: 6 }])
 })
 
+it.for([
+  ['a call that keeps failing', facts.failingCalls, [failingCalls({ oldestSeconds: 90 })], 'doubt'],
+  ['a paused call', facts.failingCalls, [failingCalls({ status: 'paused', oldestSeconds: 1 })], 'doubt'],
+  ['a deadlock', facts.deadlockedCalls, [{ ...failingCalls(), queued: 0 }], 'doubt'],
+  [
+    'a call on a removed deployment',
+    facts.invocations,
+    invocations([openCalls({ deployment: 'dp_0' })]),
+    'doubt',
+  ],
+  ['a retry that has just begun', facts.failingCalls, [failingCalls({ oldestSeconds: 3 })], 'fine'],
+] as const)('shows whether a busy handler works despite %s', ([, fact, value, state]) => {
+  const cluster = released({ calls: [calls(900, [0, 50])] }).set(fact as never, value as never)
+  expect(trafficOf(cluster.build())?.handlers.find(({ service }) => service === 'Cart')?.state).toBe(state)
+})
+
 it('counts calls that an earlier deployment has served since the release', () => {
   expect(traffic(calls(9, [1, 50], { deployment: 'dp_1' })).handlers[0]?.calls).toBe(9)
 })

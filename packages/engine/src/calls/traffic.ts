@@ -11,6 +11,7 @@ import {
   verdictsIn,
 } from '@restate-preflight/core/host'
 import type { CallGroup } from '@restate-preflight/core/model'
+import { findBlockedHandlers } from './blocked-handlers.ts'
 import {
   figuresOf,
   frequentErrors,
@@ -114,6 +115,10 @@ const hasGoodCalls = (groups: readonly CallGroup[], verdict: HandlerVerdict | un
 
 const problemsIn = (snapshot: Snapshot): ReadonlyMap<string, Judged> =>
   new Map([
+    ...[...findBlockedHandlers(snapshot)].map(([key, problem]): [string, Judged] => [
+      key,
+      { state: 'doubt', problem },
+    ]),
     ...handlerDoubts(snapshot).map((doubt): [string, Judged] => {
       const key = handlerKey(doubt)
       const problem = {
@@ -126,6 +131,7 @@ const problemsIn = (snapshot: Snapshot): ReadonlyMap<string, Judged> =>
         'new-delay': `some calls to ${key} are late`,
         'few-succeed': `few or no calls to ${key} succeed`,
         'few-end': `few or no calls to ${key} end`,
+        'no-answer': `no call to ${key} has been answered`,
       }[doubt.because]
       return [key, { state: 'doubt', problem }]
     }),

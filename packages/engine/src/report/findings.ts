@@ -154,6 +154,7 @@ const merged = (check: Check, first: OwnEntry, drafts: readonly FindingDraft[], 
     note: null,
     ...(draft.texts.warnsEarly && { warnsEarly: true }),
     ...(draft.texts.canExpire && { canExpire: true }),
+    ...(draft.texts.isInconclusive && { isInconclusive: true }),
   }
 }
 

@@ -47,8 +47,10 @@ export interface CallsInput {
  */
 export const showCalls = async (places: readonly CallPlace[], input: CallsInput): Promise<CallsReport> => {
   const needs = [...registry, facts.invocations, facts.outcomes, facts.failingCalls]
+  // These are only queried if the counts suggest them, and earlier snapshots can lack them.
+  const blocked = [facts.deadlockedCalls, facts.callsWithoutSlot]
   const { source, signal } = input
-  const snapshot = await source.collect({ ...fullRequest([...everyRunReads, ...needs]), signal })
+  const snapshot = await source.collect({ ...fullRequest([...everyRunReads, ...needs, ...blocked]), signal })
   const [error, api, all] = [errorIn(snapshot, needs), valueOf(snapshot, facts.adminApi), trafficOf(snapshot)]
   if (error !== null || api === undefined || all === undefined) return emptyReport(snapshot, error, input)
   const unknown = places.find((place) => hasName(place) && !all.handlers.some((one) => isAt(one, place)))

@@ -6,7 +6,7 @@ import type { Evidence } from './evidence.ts'
 import { recognizeErrors } from './known-errors.ts'
 import { beforeShortRecovery } from './recovery.ts'
 import type { doubtRules } from './rules.ts'
-import { countOf, isOpen } from './series.ts'
+import { countOf, countOlder, isOpen } from './series.ts'
 import { hasRisen, type Share } from './shares.ts'
 import { thresholds } from './thresholds.ts'
 import type { Trend } from './trend.ts'
@@ -17,7 +17,14 @@ export interface CallDoubt {
   readonly rule: keyof typeof doubtRules
   /** The message of its finding. `unsettled` has no finding, because more calls will show whether a rise is chance. */
   readonly because:
-    'new-error' | 'returned-error' | 'few-errors' | 'new-delay' | 'few-succeed' | 'few-end' | 'unsettled'
+    | 'new-error'
+    | 'returned-error'
+    | 'few-errors'
+    | 'new-delay'
+    | 'few-succeed'
+    | 'few-end'
+    | 'no-answer'
+    | 'unsettled'
   readonly groups: readonly CallGroup[]
 }
 
@@ -56,6 +63,7 @@ export const findDoubt = (evidence: Evidence): CallDoubt | undefined => {
     ['few-errors', 'few-errors', hasFewMoreErrors(evidence), failed.bad],
     ['only-failures', 'few-succeed', !hasSuccess, [...since('failed', 'refused', 'deferred'), ...lasting]],
     ['nearly-half', 'few-succeed', isNearlyHalf, failed.bad],
+    ['never-answered', 'no-answer', hasNeverAnswered(unanswered, evidence), [...queued, ...unanswered]],
     ['not-started', 'few-end', !hasSuccess && countOf(queued) >= limits.calls, queued],
     [
       'unanswered',
@@ -73,6 +81,19 @@ export const findDoubt = (evidence: Evidence): CallDoubt | undefined => {
   return rules.flatMap(([rule, because, applies, groups]) =>
     applies && groups.length > 0 ? { rule, because, groups } : [],
   )[0]
+}
+
+/** Calls that stand in line behind the unanswered ones count too. Without a configured duration, nothing says that this is normal. */
+const hasNeverAnswered = (unanswered: readonly CallGroup[], evidence: Evidence): boolean => {
+  const { groups, limits, isDurationSet } = evidence
+  const countSilent = (own: readonly CallGroup[]): number =>
+    countOlder(own, 'started', Math.max(thresholds.silentSeconds, limits.seconds))
+  return (
+    !isDurationSet &&
+    groups.every((group) => isOpen(group) && group.deployment === null) &&
+    countSilent(unanswered) >= limits.calls &&
+    countSilent(groups) >= thresholds.manyCalls
+  )
 }
 
 const isRunning = ({ state }: CallGroup): boolean => state === 'running' || state === 'in-step'

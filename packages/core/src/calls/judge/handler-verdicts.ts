@@ -109,7 +109,9 @@ export const handlerVerdicts = (
       }
       const isQueued = verdict.rule === 'inherited-queue'
       const successes = countOf(own.filter((group) => hasSucceeded(group) && !isOlder(group)))
-      const isSettled = verdict.trouble?.hasLasted === true || successes >= thresholds.recoveryCalls
+      const isOver =
+        successes >= thresholds.recoveryCalls && own.every(({ state }) => state !== 'behind-failure')
+      const isSettled = verdict.trouble?.hasLasted === true || isOver
       if (tested !== undefined || (!isQueued && (isSettled || !own.some(isLeftOpen)))) return verdict
       // A registration alone ends no outage.
       const { trouble, ...whole } = judgeWithoutRelease(handler)

@@ -8,8 +8,10 @@ import type { Trend } from './trend.ts'
 /**
  * The one rule for recovery: too many calls have succeeded since the last bad call for the incident to go on. That is one success after
  * all calls have failed, and 20 after three in ten have. A workflow has succeeded for now when it reaches its usual wait.
+ * Successes say nothing about a key that a failing call still locks.
  */
 export const hasRecovered = ({ slices }: Period, { results }: Evidence): boolean => {
+  if (groupsIn(slices.filter(({ failed }) => failed > 0)).some(isLockedOut(results))) return false
   const end = slices.findLastIndex(({ failed }) => failed > 0) + 1
   const { calls, failed } = totalOf(slices.slice(0, end))
   const since = slices.slice(end).flatMap(({ parts }) => parts)
@@ -17,6 +19,12 @@ export const hasRecovered = ({ slices }: Period, { results }: Evidence): boolean
   // The first and the last call of an incident are bad by definition, so only those between them show its share.
   return ((calls - failed) / Math.max(calls - 2, 1)) ** successes < thresholds.recoveryChance
 }
+
+/** Whether calls are stuck behind a failing call. */
+export const isLockedOut =
+  (results: Evidence['results']) =>
+  (group: CallGroup): boolean =>
+    group.state === 'behind-failure' && results.get(group) === 'stuck'
 
 /** The share of each kind of bad calls in its last period, unless the handler has recovered from them. */
 export const ongoingShares = (evidence: Evidence): Readonly<Record<string, number>> =>

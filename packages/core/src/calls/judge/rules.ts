@@ -22,6 +22,8 @@ export const doubtRules = {
   'few-errors': 'A known error has clearly risen without a release, but in few calls, and most succeed.',
   'only-failures': 'Calls have failed since the release, and none has succeeded.',
   'nearly-half': 'More than 40% of the calls end with a server error.',
+  'never-answered':
+    'Many calls have got neither a step nor a result for minutes, and none has ever ended. `check` is then inconclusive.',
   'not-started': 'Calls do not start, and none has succeeded since the release.',
   unanswered: 'The service has sent nothing for any call, and no call shows how long that may take.',
   'new-delay': 'The share of late calls has doubled, but that is not a clear outage.',

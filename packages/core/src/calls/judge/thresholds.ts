@@ -118,6 +118,10 @@ export const thresholdTable = {
     10,
     'Slow successes are also a batch if they arrive this many times as fast as the calls just before them.',
   ],
+  silentSeconds: [
+    120,
+    'A handler that has never sent anything may need this long to start, or to answer in one piece.',
+  ],
   loneHangFactor: [
     10,
     'One or two calls must stand this many times as long as three, before they count as hanging.',

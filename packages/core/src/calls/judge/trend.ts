@@ -33,7 +33,7 @@ export interface Trend {
   readonly usual: Period
   /** The last period before the release, and all calls since the release. */
   readonly before: Period
-  readonly after: Share
+  readonly after: Period
   /** All calls, with those that the baseline leaves out. */
   readonly all: Share
   /** Whether the release has had no period that was much better than the last one. */
@@ -95,7 +95,7 @@ export const trendOf = (
     previous: after.at(-2) ?? periodOf([]),
     usual: chooseBaseline(past, { mayBeMost }),
     before: last,
-    after: totalOf(after),
+    after: periodOf(after.flatMap(({ slices }) => slices)),
     all: totalOf(counted),
     isSinceRelease: after.length === 1 || releaseSeconds - onsetSeconds <= thresholds.warmUpSeconds,
     hasStayedWorse,

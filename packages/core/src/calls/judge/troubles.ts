@@ -4,7 +4,7 @@ import { chooseBaseline } from './baseline.ts'
 import { beforeDelay, isInMovingQueue, isMerelySlow, mostlyHang } from './delays.ts'
 import type { Evidence } from './evidence.ts'
 import { recognizeErrors } from './known-errors.ts'
-import { hasRecovered } from './recovery.ts'
+import { hasRecovered, isLockedOut } from './recovery.ts'
 import type { outageRules } from './rules.ts'
 import {
   counting,
@@ -40,7 +40,7 @@ export const findTrouble = (evidence: Evidence): Trouble | undefined => {
     blocked('retried', evidence),
     areErrorsFew(evidence) ? undefined : endedBadly('failed', evidence),
     endedBadly('refused', evidence),
-    blocked('stuck', evidence),
+    blocked('stuck', evidence) ?? lockedOut(evidence),
     late(evidence),
     withoutSuccess(evidence),
   ].flatMap((match) =>
@@ -87,6 +87,16 @@ const blocked = (
   if (isMany && lasting >= limits.calls) return { ...match, period: sinceFirst }
   const minCalls = isServiceDown && result === 'retried' ? 1 : limits.calls
   return streak.failed >= minCalls ? { ...match, period: streak } : undefined
+}
+
+/** A job that calls keys in order has streaks of successes, so the share is taken from the first call on that is still locked out. */
+const lockedOut = ({ limits, trends: { stuck }, results }: Evidence): Match | undefined => {
+  const bad = stuck.badAfter.filter(isLockedOut(results))
+  if (countOlder(bad, 'changed', limits.seconds) < limits.calls) return undefined
+  const { oldest } = changedAgo(...bad)
+  const period = periodOf(stuck.after.slices.filter(({ ageSeconds }) => ageSeconds <= oldest))
+  const isMany = period.failed >= (limits.failingShare ?? thresholds.largeRise) * period.calls
+  return isMany ? { rule: 'many-stuck', result: 'stuck', trend: { ...stuck, bad }, period } : undefined
 }
 
 const endedBadly = (result: 'failed' | 'refused', evidence: Evidence): Match | undefined => {

@@ -138,6 +138,7 @@ checkTester(callsSucceed, {
         ['loop-stopped', 'medium', withStoppedLoop()],
         ['new-delay', 'medium', withGroups(working, [3, 'running', [40, 5]])],
         ['few-succeed', 'medium', withGroups([2, 'failed', [60, 1]])],
+        ['no-answer', 'medium', withGroups([15, 'running', [300, 200], { deployment: null }])],
         [
           'few-end',
           'medium',

@@ -115,6 +115,19 @@ export const messages = {
     impact: waiting,
     fix: forWaits,
   },
+  'no-answer': {
+    isInconclusive: true,
+    summary: 'No call to {handlers} has ever been answered',
+    details: '{seen}.',
+    impact: waiting,
+    fix: [
+      {
+        text: 'Read the log of the service, and check that its SDK supports its runtime. To see the calls:',
+        command: describe,
+      },
+      { ...ifIntended, text: 'If calls may take this long, set their `duration` under `outages`. See:' },
+    ],
+  },
   paused: { ...calls, summary: '{calls} paused in {service}' },
   retried: { ...calls, summary: '{calls} failing in {service}' },
   'next-attempt': {
