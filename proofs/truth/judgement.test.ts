@@ -66,6 +66,18 @@ const broken = (from: number, to: number | null, end: End): Seen =>
 const judge = (one: JudgedRun, all: Seen) => judgementOf(one, all, 130_000)
 const right = { kind: 'right' }
 
+describe('a pass of gate pre-deploy with only the Admin API', () => {
+  const outage = seen(hangs, { calls: partitionCalls(between(60, Infinity, hangs)), interventions: [killed] })
+
+  it.each([
+    ['is wrong if calls hang and queries fail', 'shows-outage', outage, 'false pass'],
+    ['is a known limit if queries are answered', 'answers', outage, 'right'],
+    ['is right if only a handler is broken', 'answers', broken(90, null, fails), 'right'],
+  ] as const)('%s', (_, adminApi, all, kind) => {
+    expect(judge(run(0, { adminApi }), all).verdict.kind).toBe(kind)
+  })
+})
+
 describe('a pass', () => {
   it.each([
     ['end with an error', fails],

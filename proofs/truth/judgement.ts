@@ -12,6 +12,8 @@ export type Part = 'nodes' | 'services'
 export interface JudgedRun extends Run {
   /** Whether the report has an outage of a handler, or a finding about services that fails the run. */
   readonly blamesServices: boolean
+  /** Set for `gate pre-deploy` with only the Admin API: whether a query of the proof failed both before and after the run. */
+  readonly adminApi?: 'shows-outage' | 'answers'
 }
 
 export type Seen = Record & ServiceRecord
@@ -29,8 +31,10 @@ export interface Judgement {
 
 /** Compares a run with the results of all callers. Call it when the calls that decide it have ended or had their time. */
 export const judgementOf = (run: JudgedRun, seen: Seen, nowMs: number): Judgement => {
-  const handlers = failingHandlers(run, seen)
-  const hasHung = suspects({ beganMs: run.beganMs - noticeMs }, seen, run.endedMs).length > 0
+  // A deployment may be the cure for a handler.
+  const handlers = run.adminApi === undefined ? failingHandlers(run, seen) : []
+  const hasHung =
+    run.adminApi !== 'answers' && suspects({ beganMs: run.beganMs - noticeMs }, seen, run.endedMs).length > 0
   // Faults of either part can make the callers of the other one fail, so the fault decides.
   const broken = seen.breakages.some((one) => meets(one, run)) ? 'services' : 'nodes'
   const mustPass = calmParts(run, seen, nowMs)
@@ -55,7 +59,8 @@ const verdictOf = (
   const ofNodes = verdictOn(run, seen)
   if (ofNodes.kind === 'crash' || ofNodes.kind === 'hang') return { kind: ofNodes.kind }
   if (run.exitCode === 0) {
-    const partitions = ofNodes.kind === 'false pass' ? ofNodes.partitions : []
+    // limits.md lists the outages in which queries are still answered.
+    const partitions = ofNodes.kind === 'false pass' && run.adminApi !== 'answers' ? ofNodes.partitions : []
     const failing = [...partitions.map((partition) => `partition ${partition}`), ...handlers]
     return failing.length > 0 ? { kind: 'false pass', part: broken, failing } : { kind: 'right' }
   }

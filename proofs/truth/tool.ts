@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { LocalCluster } from '@restate-preflight/local-cluster'
+import { setTimeout as delay } from 'node:timers/promises'
+import { developerAt, type LocalCluster, type LocalNode } from '@restate-preflight/local-cluster'
 import { runCli } from '@restate-preflight/local-cluster/harness'
 import type { JudgedRun } from './judgement.ts'
 import { between, type Random } from './random.ts'
@@ -19,8 +20,8 @@ export interface ToolRun extends JudgedRun {
 }
 
 /**
- * Runs the tool once, through any node, or through a node that is down together with one that is running. Saves its files in the
- * folder.
+ * Runs the tool once, through any node, through a node that is down together with one that is running, or as a gate that has only the
+ * Admin API. Saves its files in the folder.
  */
 export const runTool = async (
   { nodes }: LocalCluster,
@@ -35,12 +36,16 @@ export const runTool = async (
     (node) => node ?? [],
   )
   const addresses = through.map(({ address }) => address).join(',')
-  const asksGate = random() < 0.2
+  // The first node of each layout has the admin role.
+  const admin = random() < 0.25 ? nodes[0] : undefined
+  const asksGate = admin !== undefined || random() < 0.2
+  const wayIn = admin === undefined ? ['-s', addresses] : ['pre-deploy', '--admin-url', admin.adminUrl]
   const args = [
-    ...[asksGate ? 'gate' : 'check', '-s', addresses, '--config', join(import.meta.dirname, 'limits.yaml')],
+    ...[asksGate ? 'gate' : 'check', ...wayIn, '--config', join(import.meta.dirname, 'limits.yaml')],
     ...['-o', `json=${join(folder, 'report.json')}`, '-o', `pretty=${join(folder, 'report.txt')}`],
     ...(asksGate ? ['--', 'true'] : ['--save-snapshot', join(folder, 'snapshot.json')]),
   ]
+  const failedBefore = admin !== undefined && (await failsToQuery(admin))
   const beganMs = performance.now()
   const result = await runCli(args, { timeout: deadlineMs, cancelSignal: signal })
   const endedMs = performance.now()
@@ -52,11 +57,26 @@ export const runTool = async (
     timedOut: result.timedOut,
     allUp: nodes.every((node) => node.running && !node.paused),
     addresses,
-    command: `${asksGate ? 'gate' : 'check'} -s ${through.map(({ name }) => name).join(',')}`,
+    command:
+      admin === undefined
+        ? `${asksGate ? 'gate' : 'check'} -s ${through.map(({ name }) => name).join(',')}`
+        : `gate pre-deploy --admin-url ${admin.name}`,
+    ...(admin && { adminApi: failedBefore && (await failsToQuery(admin)) ? 'shows-outage' : 'answers' }),
     summary: report ? summaryOf(report) : (result.stderr.trim().split('\n').at(-1) ?? ''),
     blamesServices: report !== undefined && blamesServices(report),
   }
 }
+
+const failsToQuery = (node: LocalNode): Promise<boolean> =>
+  Promise.race([
+    developerAt(node)
+      .sql('SELECT count(*) FROM sys_invocation_status')
+      .then(
+        () => false,
+        () => true,
+      ),
+    delay(5_000, true, { ref: false }),
+  ])
 
 /** `gate` does not save a snapshot, so `check` takes one directly afterwards. */
 export const saveSnapshot = async (addresses: string, folder: string, signal: AbortSignal): Promise<void> => {
