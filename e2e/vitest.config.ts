@@ -18,6 +18,7 @@ const commands = files(
   'collector-example',
   'configure',
   'ends',
+  'evidence',
   'explain',
   'formats',
   'gate-saved',

@@ -61,6 +61,7 @@ export const repeatedTests = {
     'calls',
     'configure-start',
     'docs-site',
+    'evidence',
     'install',
     'node-versions',
     'show-calls',

@@ -11,7 +11,7 @@ const meanings: { readonly [Name in keyof typeof exitCodes]: readonly [meaning: 
     'fix the problem that the message names',
   ],
   inconclusive: [
-    'a required check could not run, or no check could run',
+    'a required check could not run, or nothing shows that the partitions or a handler work',
     'make sure that all nodes can be reached, then check again',
   ],
   waitDeadline: [

@@ -1,7 +1,8 @@
-import { agree, counted, list } from '@restate-preflight/core'
+import { counted, list } from '@restate-preflight/core'
 import { isCounted } from '@restate-preflight/core/host'
 import type { Report, Scope } from '@restate-preflight/engine'
 import { clusterTitle } from './phrases.ts'
+import { describeUnprovenCalls, findAdvisoryProblem } from './reservations.ts'
 
 /** The first lines of every report format. They claim no more than the run has examined. */
 export interface Headline {
@@ -56,12 +57,20 @@ export const notExaminedText = ({ scope }: Pick<Report, 'scope'>): string => {
 }
 
 /** An answer with its own subject; null if the cluster is the subject. */
-const clauseOf = ({ cluster, verdict, scope, findings }: Report): string | null => {
+const clauseOf = (report: Report): string | null => {
+  const { cluster, verdict, scope, findings, evidence } = report
   if (cluster.impact.problem !== null) return cluster.impact.problem
-  const cause = verdict === 'failing' ? findings.find(isCounted) : undefined
-  if (cause !== undefined) return asClause(cause.summary)
-  const open = verdict === 'ok' || verdict === 'degraded' ? unprovenCalls(cluster) : 0
-  if (open > 0) return `${counted(open, 'call')} ${agree(open, 'is', 'are')} open, and none has ended`
+  const counting = findings.filter(isCounted)
+  if (verdict === 'failing') return counting[0] === undefined ? null : asClause(counting[0].summary)
+  if (verdict === 'inconclusive') {
+    const open = counting.find(({ isInconclusive }) => isInconclusive)
+    return open === undefined ? null : asClause(open.summary)
+  }
+  const unproven = describeUnprovenCalls(report)
+  if (unproven !== null) return unproven
+  const advisory = findAdvisoryProblem(report)
+  if (advisory !== undefined) return asClause(advisory.summary)
+  if (verdict === 'ok' && evidence?.isNeeded === false) return passedChecksText(report)
   if (verdict === 'degraded' && cluster.store?.weakness != null)
     return `the store works, but ${cluster.store.weakness}`
   if (verdict !== 'ok') return null
@@ -76,13 +85,11 @@ const clauseOf = ({ cluster, verdict, scope, findings }: Report): string | null 
   return succeeded > 0 ? 'the services work' : 'nothing is stuck'
 }
 
-/** The open calls if no call has ended, unless they have all reached a wait or leave no record. */
-const unprovenCalls = ({ services }: Report['cluster']): number => {
-  const handlers = services?.traffic?.handlers ?? []
-  const isUnproven =
-    handlers.every(({ calls, open }) => calls === open) &&
-    handlers.some(({ state, isRetained }) => state === 'doubt' && isRetained)
-  return isUnproven ? handlers.reduce((sum, { open }) => sum + open, 0) : 0
+/** `37 consistency checks passed`. Checks that are not about calls do not show that the cluster works. */
+const passedChecksText = ({ checks }: Report): string => {
+  const passed = checks.filter(({ outcome }) => outcome === 'pass' || outcome === 'finding')
+  const [plugin, ...others] = new Set(passed.map((check) => check.plugin))
+  return `${counted(passed.length, others.length === 0 ? `${plugin} check` : 'check')} passed`
 }
 
 /** A title can begin with a name, such as that of a service, which keeps its capital. */
@@ -91,10 +98,11 @@ const asClause = (title: string): string => title.replace(commonWord, (word) => 
 const commonWord =
   /^(?:The|There|Only|Not|An?|Another|Other|No|New|All|Some|Many|Provisioning|Placement|(?:Partition|Log|Node|Call|Server|Member|Leader|Admin|Append|Outage)s?) /
 
-const predicateOf = ({ verdict, scope }: Report): string =>
+const predicateOf = ({ verdict, scope, evidence }: Report): string =>
   ({
     ok: 'works',
-    degraded: wasExamined('calls', scope) ? 'works, with findings' : 'has findings',
+    degraded:
+      wasExamined('calls', scope) && evidence?.isNeeded !== false ? 'works, with findings' : 'has findings',
     failing: 'does not pass the gate',
     inconclusive: 'could not be checked completely',
   })[verdict]

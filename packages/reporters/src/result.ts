@@ -2,6 +2,7 @@ import { hasOpenTargets, type Report, type Verdict } from '@restate-preflight/en
 import { counted, list, severities } from '@restate-preflight/core'
 import { isCustomCheck } from '@restate-preflight/core/host'
 import { checkedPlugins, uncheckedPlugins } from './plugin-lines.ts'
+import { hasReservations } from './reservations.ts'
 import { standingOf } from './standing.ts'
 
 /** Why the gate passed or failed, in one line that programs may read: `Failed: 1 high finding · grade D · exit 1`. */
@@ -36,14 +37,18 @@ const resultWord = ({ verdict, gate }: Report): string => {
   return gate.passed ? 'Passed' : 'Failed'
 }
 
-/** The verdict whose symbol stands in front of the headline. An outage never gets a check mark, even if it does not count. */
-export const shownVerdict = ({ verdict, cluster }: Report): Verdict =>
-  verdict === 'ok' && cluster.impact.problem !== null ? 'degraded' : verdict
+/** The verdict whose symbol stands in front of the headline. A problem of callers never gets a tick, even if it does not count. */
+export const shownVerdict = (report: Report): Verdict =>
+  report.verdict === 'ok' && hasReservations(report) ? 'degraded' : report.verdict
 
 /** The reason for the result: findings, checks that could not run, or the reason of a rule. */
 const reasonOf = (report: Report): string => {
   const { findings, checks, gate, verdict } = report
   const isBroken = (rule: string) => gate.rules.some(({ name, held }) => name === rule && !held)
+  // This reason names the way to go ahead.
+  const unproven = gate.reasons.find(({ rule }) => rule === 'partitions-work')
+  if (verdict === 'inconclusive' && unproven && report.cluster.lifecycle.state !== 'no-contact')
+    return unproven.text
   if (!gate.passed && !isBroken('fail-on'))
     return verdict === 'inconclusive' && isBroken('fail-on-unknown')
       ? `${counted(checks.filter((check) => hasOpenTargets(check, findings)).length, 'check')} could not run`

@@ -64,7 +64,8 @@ const storeReadable = defineCheck({
   should: 'every node reads the metadata store',
   severity: 'critical',
   per: 'node',
-  facts: { read: facts.linearizableRead },
+  // A run that reads no probes would not claim that the cluster works.
+  facts: { read: facts.linearizableRead, probes: facts.probes },
   settleMs: 6_000,
   messages: {
     slow: {
@@ -316,7 +317,10 @@ export const scenarios: Readonly<Record<string, () => Report>> = {
       leftOut: [nodeAlive, roleReady],
       abortedBy: 'SIGINT',
     }),
-  folded: () => ({ ...caused(downWithConsequences(), 'health/node-alive', consequences), plugins: undefined }),
+  folded: () => ({
+    ...caused(downWithConsequences(), 'health/node-alive', consequences),
+    plugins: undefined,
+  }),
   accepted: () => accepted(),
   'nothing-selected': () => reportOf({ snapshot: clusterBuilder().build(), checks: [] }),
 }

@@ -53,7 +53,8 @@ describe('an advisory check', () => {
 
   it('does not let its report pass a gate that requires it', async () => {
     const report = await run(aged(9_000))
-    const evidence = { ...report, abortedBy: null, nowMs: 0, ageMs: 0, wanted: ['test/shown'] }
+    const seen = { partitions: { source: 'leaders', isNeeded: true }, state: 'serving' } as const
+    const evidence = { ...report, ...seen, abortedBy: null, nowMs: 0, ageMs: 0, wanted: ['test/shown'] }
     expect(gateOf(evidence, policy).verdict).toBe('inconclusive')
   })
 })

@@ -30,6 +30,7 @@ import { gradeOf, gradeMarkOf } from './grade.ts'
 import type { GatePolicy } from './verdict.ts'
 import type { WaiverSet } from '../waive/waiver.ts'
 import { holdingIn, waiversInUse } from '../waive/waivers-in-use.ts'
+import { evidenceFor, findEvidence } from './evidence.ts'
 import { explanations } from './explanations.ts'
 import { compareFindings, findingsOf } from './findings.ts'
 import { gateOf } from './gate.ts'
@@ -121,8 +122,11 @@ export const buildReport = (input: ReportInput): Report => {
   const adminUrl = valueOf(snapshot, facts.adminApi)?.address
   const endedMs = Date.parse(snapshot.endedAt)
   const nowMs = input.nowMs ?? endedMs
+  const seen = clusterReport(input, examined, advise)
+  const partitions = evidenceFor(judged, findEvidence(snapshot, lifecycle, seen.outages ?? []))
+  const { state } = lifecycle
   const { verdict, gate } = gateOf(
-    { findings, checks, coverage, abortedBy, nowMs, ageMs: nowMs - endedMs },
+    { findings, checks, coverage, partitions, state, abortedBy, nowMs, ageMs: nowMs - endedMs },
     policy,
   )
   return withPluginGrades({
@@ -141,7 +145,8 @@ export const buildReport = (input: ReportInput): Report => {
       ...(snapshot.kubernetes === undefined ? {} : { kubernetes: snapshot.kubernetes }),
     },
     scope: scopeOf(examined),
-    cluster: clusterReport(input, examined, advise),
+    evidence: partitions,
+    cluster: seen,
     verdict,
     grade: gradeOf(gradeMarkOf(graded), verdict === 'inconclusive'),
     coverage,

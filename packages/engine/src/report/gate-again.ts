@@ -1,6 +1,7 @@
 import type { AbortCause } from '@restate-preflight/core/host'
 import type { PlannedCheck } from '../select/plan.ts'
 import { withDeploymentChecks } from './deployment-checks.ts'
+import type { PartitionEvidence } from './evidence.ts'
 import { gradeOf } from './grade.ts'
 import type { GatePolicy } from './verdict.ts'
 import { gateOf } from './gate.ts'
@@ -28,6 +29,8 @@ export const gateAgain = (
       findings: report.findings,
       checks: report.checks,
       coverage: report.coverage,
+      partitions: report.evidence ?? earlierEvidence(report),
+      state: report.cluster.lifecycle.state,
       abortedBy: abortCauseOf(report),
       nowMs,
       ageMs: nowMs - Date.parse(report.run.endedAt),
@@ -40,6 +43,14 @@ export const gateAgain = (
   const grade = mark === null ? report.grade : gradeOf(mark, verdict === 'inconclusive')
   return withDeploymentChecks(withPluginGrades({ ...report, verdict, grade, gate }), ofDeployment, nowMs)
 }
+
+/** Earlier versions did not store it. Their checks of nodes were required, so only a run without nodes could pass on nothing. */
+const earlierEvidence = ({ cluster, checks }: Report): PartitionEvidence => ({
+  source: cluster.services === undefined ? null : 'query',
+  isNeeded:
+    cluster.nodes.length === 0 &&
+    checks.some(({ plugin, outcome }) => plugin === 'services' && outcome === 'unknown'),
+})
 
 /** The signal interrupted the run that wrote the report, not this process. It only means that the report is incomplete. */
 const abortCauseOf = ({ run }: Report): AbortCause | null => (run.aborted ? 'deadline' : null)

@@ -34,6 +34,8 @@ const evidence = (details: Partial<GateEvidence> = {}): GateEvidence => ({
   findings: [],
   checks: [check('health/a'), check('health/b')],
   coverage: 1,
+  partitions: { source: null, isNeeded: false },
+  state: 'serving',
   abortedBy: null,
   nowMs,
   ageMs: 0,
@@ -80,6 +82,45 @@ describe('an unknown check', () => {
   it('makes the gate inconclusive if it follows from anything else', () => {
     expect(judge(null)).toBe('inconclusive')
     expect(judge('f-other')).toBe('inconclusive')
+  })
+})
+
+describe('a run that asks whether calls work', () => {
+  const unproven = { partitions: { source: null, isNeeded: true } } as const
+  const outage = { check: 'health/partition-led' }
+  const unanswered = found('medium', { check: 'services/calls-succeed', isInconclusive: true })
+
+  it.each<readonly [string, Partial<GateEvidence>, Partial<GatePolicy>, string]>([
+    ['passes on the leaders', { partitions: { source: 'leaders', isNeeded: true } }, {}, 'ok'],
+    ['does not pass without evidence', unproven, {}, 'inconclusive'],
+    ['does not pass without evidence if no finding fails', unproven, { failOn: 'never' }, 'inconclusive'],
+    ['goes ahead if unknowns are ignored', unproven, { failOnUnknown: 'never' }, 'ok'],
+    [
+      'never passes without contact',
+      { ...unproven, state: 'no-contact' },
+      { failOnUnknown: 'never' },
+      'inconclusive',
+    ],
+    ['leaves an outage to its waiver', { ...unproven, findings: [{ ...waived, ...outage }] }, {}, 'ok'],
+    [
+      'is not excused by a waiver for a service',
+      { ...unproven, findings: [{ ...waived, check: 'services/protocol-supported' }] },
+      {},
+      'inconclusive',
+    ],
+    [
+      'is not excused by an advisory outage',
+      { ...unproven, findings: [found('critical', { ...outage, advisory: true })] },
+      {},
+      'inconclusive',
+    ],
+    ['does not pass a handler that has never answered', { findings: [unanswered] }, {}, 'inconclusive'],
+    ['fails on that handler in an audit', { findings: [unanswered] }, { failOn: 'medium' }, 'failing'],
+    ['lets a deployment cure that handler', { findings: [{ ...unanswered, advisory: true }] }, {}, 'ok'],
+  ])('%s', (_, details, rules, verdict) => {
+    expect(gateOf(evidence(details), policy({}, { failOnUnknown: 'required', ...rules })).verdict).toBe(
+      verdict,
+    )
   })
 })
 

@@ -1,4 +1,4 @@
-import { derived, type Finding } from '@restate-preflight/core'
+import { type ClusterState, derived, type Finding } from '@restate-preflight/core'
 import {
   type AbortCause,
   compareSeverity,
@@ -7,9 +7,19 @@ import {
   isCustomCheck,
   isHiddenByWaiver,
   minuteOf,
+  pluginOf,
   worstSeverity,
 } from '@restate-preflight/core/host'
-import { exitCodeOf, fails, matters, verdictOf, type GatePolicy, type Verdict } from './verdict.ts'
+import { noEvidence, type PartitionEvidence } from './evidence.ts'
+import {
+  type CheckEvidence,
+  exitCodeOf,
+  fails,
+  matters,
+  verdictOf,
+  type GatePolicy,
+  type Verdict,
+} from './verdict.ts'
 import { firstNames } from './first-names.ts'
 import {
   brokenReasons,
@@ -25,6 +35,8 @@ export interface GateEvidence {
   readonly findings: readonly Finding[]
   readonly checks: readonly CheckReport[]
   readonly coverage: number
+  readonly partitions: PartitionEvidence
+  readonly state: ClusterState
   readonly abortedBy: AbortCause | null
   /** The current time in milliseconds since the epoch. */
   readonly nowMs: number
@@ -42,6 +54,8 @@ export const gateOf = (
   const { findings, checks, abortedBy } = evidence
   const gated = findings.filter(isCounted)
   const byPolicy = [
+    ...partitionsWork(evidence, policy),
+    ...callsAreKnown(gated, policy),
     ...policyRules(
       { ...evidence, findings: gated, coveredTargets: (check) => coveredTargets(check, findings) },
       policy.policy ?? {},
@@ -102,27 +116,50 @@ const worstVerdict = (
   return abortedBy !== null || broken.includes('inconclusive') ? 'inconclusive' : verdict
 }
 
-const checkEvidence = (check: CheckReport, { findings, checks }: GateEvidence) => ({
+const checkEvidence = (check: CheckReport, { findings }: GateEvidence): CheckEvidence => ({
   required: check.required,
-  judged: supportsPass(check, checks),
+  judged: hasResult(check),
   incomplete: hasOpenTargets(check, findings),
 })
 
-/** Without the Admin API, what Kubernetes shows about services is not enough to pass a run that has asked for their calls. */
-const supportsPass = (check: CheckReport, all: readonly CheckReport[]): boolean => {
-  if (isCustomCheck(check.id) && isUnread(all)) return false
-  const isOfServices = ({ id }: CheckReport): boolean => id.startsWith('services/')
-  const needed = isOfServices(check) ? all.filter((other) => isOfServices(other) && other.required) : []
-  return saysSomething(check) && (needed.length === 0 || needed.some(saysSomething))
+const hasResult = ({ targets }: CheckReport): boolean => targets.judged > 0
+
+const anyway = 'To go ahead anyway, add --fail-on-unknown never'
+
+/** A pass needs evidence. If a check of the nodes has found the reason for its absence, `failOn` and the waivers decide instead. */
+const partitionsWork = (
+  { partitions, state, findings }: GateEvidence,
+  { failOnUnknown }: GatePolicy,
+): readonly PolicyRule[] => {
+  if (!partitions.isNeeded) return []
+  const hasContact = state !== 'no-contact'
+  const isExcused = hasContact && (failOnUnknown === 'never' || findings.some(isSevereFaultOfNodes))
+  return [
+    {
+      name: 'partitions-work',
+      limit: isExcused ? 'optional' : 'evidence',
+      actual: partitions.source ?? 'none',
+      held: partitions.source !== null || isExcused,
+      breaks: 'inconclusive',
+      reason: hasContact ? `${noEvidence}. ${anyway}` : 'the cluster does not answer',
+    },
+  ]
 }
 
-/** Whether the built-in checks have tried to read the cluster in vain. A custom check of a calendar can then still pass. */
-const isUnread = (all: readonly CheckReport[]): boolean => {
-  const builtin = all.filter(({ id }) => !isCustomCheck(id))
-  return builtin.some(isIncomplete) && !builtin.some(saysSomething)
-}
+const isSevereFaultOfNodes = ({ check, severity, confirmation, advisory }: Finding): boolean =>
+  !isCustomCheck(check) &&
+  pluginOf(check) !== 'services' &&
+  compareSeverity(severity, 'high') >= 0 &&
+  confirmation !== 'transient' &&
+  advisory !== true
 
-const saysSomething = ({ targets }: CheckReport): boolean => targets.judged > 0
+/** A finding that leaves open whether calls work is treated like a required check that is unknown. */
+const callsAreKnown = (gated: readonly Finding[], { failOnUnknown }: GatePolicy): readonly PolicyRule[] => {
+  const open = gated.filter(({ isInconclusive }) => isInconclusive)
+  if (open.length === 0 || failOnUnknown === 'never') return []
+  const reason = `it is unknown whether these calls work. ${anyway}`
+  return [{ name: 'calls-known', limit: 0, actual: open.length, held: false, breaks: 'inconclusive', reason }]
+}
 
 /** Whether some targets of a check could not be checked. */
 export const isIncomplete = ({ outcome, unknown }: CheckReport): boolean =>
@@ -160,7 +197,7 @@ const ownRules = (
   const incomplete = checks.filter(
     (check) => hasOpenTargets(check, findings) && matters(check, failOnUnknown),
   ).length
-  const judged = checks.filter((check) => supportsPass(check, checks)).length
+  const judged = checks.filter(hasResult).length
   return [
     {
       name: 'fail-on',
@@ -203,7 +240,7 @@ const gapReasons = (
             text: `unknown checks: ${firstNames(incomplete.map(({ id }) => id))}`,
           },
         ]),
-    ...(isFailing || checks.some((check) => supportsPass(check, checks))
+    ...(isFailing || checks.some(hasResult)
       ? []
       : [{ rule: 'checks-judged', checks: [], text: 'no check could run' }]),
     ...(abortedBy === null ? [] : [{ rule: 'run-complete', checks: [], text: abortReasons[abortedBy] }]),

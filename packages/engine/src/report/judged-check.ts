@@ -20,6 +20,8 @@ export interface JudgedCheck {
   readonly required: boolean
   /** Set if the check is not part of the profile, and only ran to explain an outage. */
   readonly onlyInOutage?: true
+  /** Set if the selection or the configuration excludes the check. */
+  readonly isLeftOut?: true
   /** Whether its findings are shown without counting. */
   readonly advisory?: true | undefined
   readonly durationMs: number
@@ -44,6 +46,7 @@ export const judgedCount = ({ judgements }: JudgedCheck): number =>
 export const skipped = (check: Check, reason: string): JudgedCheck => ({
   check,
   required: false,
+  isLeftOut: true,
   durationMs: 0,
   judgements: [{ target: { kind: check.per, id: '*' }, outcome: { kind: 'skipped', reason } }],
 })

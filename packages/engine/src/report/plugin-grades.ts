@@ -135,6 +135,7 @@ const whyNoGrade = ({ checks, findings, worst }: PluginResults, report: Report):
   if (checks.every(({ targets }) => targets.judged === 0)) return 'no check could run'
   if (checks.some((check) => (check.required && isIncomplete(check)) || isAwaited(check, report)))
     return 'required checks could not run'
+  if (checks.some((check) => check.advisory === true && isIncomplete(check))) return 'checks could not run'
   const worse = findings.filter(
     ({ severity, waiver, confirmation }) =>
       waiver === null && confirmation !== 'transient' && compareSeverity(severity, worst) > 0,

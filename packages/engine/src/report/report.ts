@@ -9,6 +9,7 @@ import type {
 } from '@restate-preflight/core'
 import type { Instant } from '@restate-preflight/core/model'
 import type { ProvisionReview, Tolerance } from '@restate-preflight/core/host'
+import type { PartitionEvidence } from './evidence.ts'
 import type { Grade } from './grade.ts'
 import type { PluginReport } from './plugin-grades.ts'
 import type { Verdict } from './verdict.ts'
@@ -64,6 +65,8 @@ export interface Report {
   }
   /** What was examined. Missing in reports of earlier versions. */
   readonly scope?: Scope | undefined
+  /** What a pass rests on. Missing in reports of earlier versions. */
+  readonly evidence?: PartitionEvidence | undefined
   /** Missing without custom plugins. */
   readonly customChecks?: {
     /** The number of custom checks that have a result. */

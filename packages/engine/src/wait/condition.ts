@@ -21,6 +21,7 @@ import {
   type Stage,
   clusterStates,
 } from '@restate-preflight/core/host'
+import { findEvidence, noEvidence } from '../report/evidence.ts'
 import { firstReasons } from '../report/first-names.ts'
 import { withDerivedFacts, derivedFacts } from '../run/confirm/derived-facts.ts'
 import { judgeSnapshot } from '../judge/judge.ts'
@@ -107,21 +108,19 @@ export const judgeCondition = (condition: Condition, observation: Observation): 
 }
 
 /** The Admin API shows no states. A query reads all partitions, so its result shows that the cluster serves. */
-const judgeWithoutNodes = (word: string, { snapshot }: Observation): ConditionOutcome => {
+const judgeWithoutNodes = (word: string, { snapshot, lifecycle }: Observation): ConditionOutcome => {
   if (word !== 'serving' && word !== 'provisioned')
     return {
       met: false,
       because: noFabricAddress,
       hopeless: `only the nodes show whether the cluster is ${word}; pass --address`,
     }
+  if (findEvidence(snapshot, lifecycle, lifecycle.outages) !== null)
+    return { met: true, because: 'all partitions answer a query of the Admin API', hopeless: null }
   const counts = factOf(snapshot, facts.invocations)
-  return counts.status === 'collected'
-    ? { met: true, because: 'all partitions answer a query of the Admin API', hopeless: null }
-    : {
-        met: false,
-        because: counts.error.message,
-        hopeless: counts.error.code === 'RP4020' ? counts.error.message : null,
-      }
+  const error = counts.status === 'unavailable' ? counts.error : undefined
+  const because = error?.message ?? noEvidence
+  return { met: false, because, hopeless: error?.code === 'RP4020' ? because : null }
 }
 
 const judgeProvisioned = ({ snapshot }: Observation): ConditionOutcome => {

@@ -2,6 +2,7 @@ import { agree, factOf, facts, type Lifecycle, type Snapshot } from '@restate-pr
 import { outagesIn, waitingLeaders } from '@restate-preflight/core/host'
 import { factsInDoubt, withDerivedFacts } from '../run/confirm/derived-facts.ts'
 import { doubtAboutWrites } from './recent-writes.ts'
+import { findEvidence, noEvidence } from '../report/evidence.ts'
 import { hasFailed, unreadText } from '../report/scope/unread.ts'
 import { examineCalls } from '../report/scope/calls.ts'
 
@@ -33,6 +34,7 @@ export const whyCallsWait = (
   )
   const outage = outagesIn(compared, lifecycle).find(({ kind }) => kind !== 'handler')
   if (outage !== undefined) return outage.problem
+  if (findEvidence(snapshot, lifecycle, lifecycle.outages) === null) return noEvidence
   return factsInDoubt(compared).length > 0 ? 'records are waiting, and have not been seen to move yet' : null
 }
 

@@ -6,11 +6,11 @@ import { nodeNamed } from './model/questions.ts'
 import type { ClusterModel, NodeModel, SimulatedRole, SimulatedVersion } from './model/state.ts'
 import { passTime } from './model/views.ts'
 import type { SimulatedServices } from './answers/admin-api.ts'
-import { hasIngress, ingressAnswer } from './answers/ingress.ts'
+import { hasIngress, ingressAnswer, reachesAllLeaders } from './answers/ingress.ts'
 import { simulatedMetricsOf } from './answers/metrics.ts'
 import { services } from './answers/services.ts'
 import { createEncoder } from './answers/stored-value.ts'
-import { openAdminServer } from './server/admin-server.ts'
+import { type AdminView, openAdminServer } from './server/admin-server.ts'
 import { openNodeServer, type NodeServer, type PortMode } from './server/node-server.ts'
 import { applyStep, type Step } from './steps.ts'
 
@@ -143,11 +143,11 @@ export const simulate = async (options: SimulationOptions = {}): Promise<Simulat
   const seenBetweenSteps = (): ClusterModel =>
     options.startsAt === undefined ? passTime(model, Math.max(model.now, Date.now() - epochMs)) : model
   let shown = options.services ?? {}
-  const adminView = () => ({
-    services: shown,
-    version:
-      model.nodes.find((node) => node.roles.includes('admin') && modeOf(node) === 'up')?.version ?? null,
-  })
+  const adminView = (): AdminView => {
+    const node = model.nodes.find((one) => one.roles.includes('admin') && modeOf(one) === 'up')
+    const canQuery = node !== undefined && reachesAllLeaders(model, node)
+    return { services: shown, version: node?.version ?? null, canQuery }
+  }
   const admin = options.services && (await openAdminServer(adminView, options.adminToken))
   for (const index of shape.nodes.keys()) {
     const ingress = await openNodeServer({

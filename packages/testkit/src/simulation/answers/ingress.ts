@@ -11,14 +11,23 @@ export const ingressAnswer = (model: ClusterModel, node: NodeModel, path: string
   if (encodedKey === undefined) return { status: 404, body: '{"message":"not found"}' }
   const key = partitionKeyOf(encodedKey)
   const partition = node.cache.table?.partitions.find(({ start, end }) => start <= key && key <= end)
-  const leaderId = partition && readable(model.store?.epochs[partition.id])?.leader
+  const isReached = partition !== undefined && reachesLeader(model, node, partition.id)
+  return isReached ? { status: 404, body: '{"message":"invocation not found"}' } : 'silence'
+}
+
+/** Whether a node can query all partitions. */
+export const reachesAllLeaders = (model: ClusterModel, node: NodeModel): boolean =>
+  node.cache.table?.partitions.every(({ id }) => reachesLeader(model, node, id)) ?? false
+
+const reachesLeader = (model: ClusterModel, node: NodeModel, partition: number): boolean => {
+  const leaderId = readable(model.store?.epochs[partition])?.leader
   const leader = leaderId == null ? undefined : nodeWithId(model, leaderId.id)
-  const isReached =
+  return (
     leader?.generation === leaderId?.generation &&
     leader !== undefined &&
     isAlive(leader) &&
     reaches(node, leader)
-  return isReached ? { status: 404, body: '{"message":"invocation not found"}' } : 'silence'
+  )
 }
 
 const digits = '0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ'

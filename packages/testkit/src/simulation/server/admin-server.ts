@@ -14,15 +14,19 @@ export interface AdminView {
   readonly services: SimulatedServices
   /** The version of a running admin node; null if there is none. */
   readonly version: string | null
+  /** Whether that node reaches all partitions. The registry is answered from its cache in any case. */
+  readonly canQuery: boolean
 }
 
 /** With a token, other requests get HTTP 401, as from a proxy. */
 export const openAdminServer = async (view: () => AdminView, token?: string): Promise<AdminServer> => {
-  const answer = async (request: IncomingMessage, services: SimulatedServices, version: string) => {
+  const answer = async (request: IncomingMessage, { services, canQuery }: AdminView, version: string) => {
     if (token !== undefined && request.headers.authorization !== `Bearer ${token}`)
       return { status: 401, body: { message: 'unauthorized' } }
     if (request.method === 'POST' && request.url === '/query') {
       const { query } = (await json(request)) as { readonly query: string }
+      if (!canQuery)
+        return { status: 500, body: { message: 'Datafusion error: External error: connect throttled' } }
       const rows = adminRows(query, services, Date.now())
       return rows === undefined
         ? {
@@ -35,9 +39,9 @@ export const openAdminServer = async (view: () => AdminView, token?: string): Pr
     return body === undefined ? { status: 404, body: { message: 'not found' } } : { status: 200, body }
   }
   const server = createServer((request, response) => {
-    const { services, version } = view()
-    if (version === null) return void response.destroy()
-    answer(request, services, version).then(
+    const shown = view()
+    if (shown.version === null) return void response.destroy()
+    answer(request, shown, shown.version).then(
       ({ status, body }) =>
         response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body)),
       () => response.destroy(),

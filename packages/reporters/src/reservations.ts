@@ -1,0 +1,26 @@
+import { agree, counted, type Finding } from '@restate-preflight/core'
+import { compareSeverity } from '@restate-preflight/core/host'
+import type { Report } from '@restate-preflight/engine'
+import { standingOf } from './standing.ts'
+
+/** Whether a run has seen a problem of callers or lacks evidence, even if it has passed. It then gets no tick, and does not say "works". */
+export const hasReservations = (report: Report): boolean =>
+  (report.evidence?.isNeeded === true && report.evidence.source === null) ||
+  report.cluster.impact.problem !== null ||
+  describeUnprovenCalls(report) !== null ||
+  findAdvisoryProblem(report) !== undefined
+
+/** The worst finding from medium severity that the profile shows without counting it. */
+export const findAdvisoryProblem = ({ findings }: Pick<Report, 'findings'>): Finding | undefined =>
+  findings.find((one) => standingOf(one) === 'advisory' && compareSeverity(one.severity, 'medium') >= 0)
+
+/** A clause about the open calls if no call has ended. Null if they have all reached a wait, or leave no record. */
+export const describeUnprovenCalls = ({ cluster }: Pick<Report, 'cluster'>): string | null => {
+  const handlers = cluster.services?.traffic?.handlers ?? []
+  const isUnproven =
+    handlers.every(({ calls, open }) => calls === open) &&
+    handlers.some(({ state, isRetained }) => state === 'doubt' && isRetained)
+  const open = handlers.reduce((sum, handler) => sum + handler.open, 0)
+  if (!isUnproven || open === 0) return null
+  return `${counted(open, 'call')} ${agree(open, 'is', 'are')} open, and none has ended`
+}
