@@ -57,7 +57,8 @@ export {
   outageKey,
   outagesInReport,
 } from './report/outages-in-report.ts'
-export { type CheckResult, type PluginReport, pluginsOf, resultOfCheck } from './report/plugin-grades.ts'
+export { pluginsOf, resultOfCheck } from './report/plugin-grades.ts'
+export type { CheckResult, PluginReport } from './report/plugin-report.ts'
 export type { AuditChange } from './report/report.ts'
 export { parseReport } from './report/parse-report.ts'
 export {

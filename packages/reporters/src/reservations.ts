@@ -1,5 +1,5 @@
 import { agree, counted, type Finding } from '@restate-preflight/core'
-import { compareSeverity } from '@restate-preflight/core/host'
+import { compareSeverity, isHiddenByWaiver } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { standingOf } from './standing.ts'
 
@@ -8,7 +8,13 @@ export const hasReservations = (report: Report): boolean =>
   (report.evidence?.isNeeded === true && report.evidence.source === null) ||
   report.cluster.impact.problem !== null ||
   describeUnprovenCalls(report) !== null ||
-  findAdvisoryProblem(report) !== undefined
+  findAdvisoryProblem(report) !== undefined ||
+  report.findings.some(isWaivedFaultOfService)
+
+const isWaivedFaultOfService = (finding: Finding): boolean =>
+  isHiddenByWaiver(finding) &&
+  finding.check.startsWith('services/') &&
+  compareSeverity(finding.severity, 'medium') >= 0
 
 /** The worst finding from medium severity that the profile shows without counting it. */
 export const findAdvisoryProblem = ({ findings }: Pick<Report, 'findings'>): Finding | undefined =>

@@ -11,7 +11,7 @@ import type { Instant } from '@restate-preflight/core/model'
 import type { ProvisionReview, Tolerance } from '@restate-preflight/core/host'
 import type { PartitionEvidence } from './evidence.ts'
 import type { Grade } from './grade.ts'
-import type { PluginReport } from './plugin-grades.ts'
+import type { PluginReport } from './plugin-report.ts'
 import type { Verdict } from './verdict.ts'
 import type {
   LogsReport,

@@ -115,3 +115,20 @@ describe.each(everyReport.filter(([name]) => name !== 'hostile'))('the plugins o
     }
   })
 })
+
+describe.each(['pretty', 'markdown', 'html'] as const)('the first mark of a passed run in %s', (name) => {
+  const reports = new Map(everyReport)
+  const [healthy, finding] = [reports.get('healthy'), reports.get('node-down')?.findings[0]]
+  const waiver = { id: 'w', reason: 'known', owner: null, ticket: null, expiresAt: '2999-01-01T00:00:00Z' }
+
+  it.each([
+    ['▲', 'advisory', { advisory: true }],
+    ['▲', 'waived', { waiver }],
+    ['✓', 'gone on the re-check', { confirmation: 'transient' }],
+  ] as const)('is %s if the fault of a service is %s', async (mark, _, standing) => {
+    if (healthy === undefined || finding === undefined) throw new Error('there are such reports')
+    const findings = [{ ...finding, check: 'services/deployments-answer', ...standing }]
+    const text = (await formatOf(name).load())({ ...healthy, findings })
+    expect(/[✓▲✗]/u.exec(text)?.[0]).toBe(mark)
+  })
+})

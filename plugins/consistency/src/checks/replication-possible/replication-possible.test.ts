@@ -1,12 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import type { RegisteredNode, ReplicationProperty } from '@restate-preflight/core/model'
-import {
-  type ClusterBuilder,
-  clusterBuilder,
-  testCheck,
-  unprovisionedBuilder,
-} from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { type ClusterBuilder, clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { spread } from '../../../test/locations.ts'
 import { replicationPossible } from './replication-possible.ts'
 
@@ -30,7 +25,7 @@ const with3 = (builder: ClusterBuilder, changes: Partial<RegisteredNode>) =>
 const logs = { message: 'logs-lack-nodes', targets: ['cluster', 'bifrost_config'] }
 const partitions = { message: 'partitions-lack-nodes', targets: ['cluster', 'partition_table'] }
 
-testCheck({ describe, it }, replicationPossible, {
+checkTester(replicationPossible, {
   passes: [
     { name: 'a healthy cluster', snapshot: clusterBuilder() },
     { name: 'as many zones as copies', snapshot: spread({ zone: 3 }, oneRegion) },

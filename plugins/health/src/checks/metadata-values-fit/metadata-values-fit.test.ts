@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck, type ClusterBuilder } from '@restate-preflight/testkit'
+import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { metadataDigestOf } from '../../../test/metadata-digest.ts'
-import { describe, it } from 'vitest'
 import { metadataValuesFit } from './metadata-values-fit.ts'
 
 const withBytes = (key: string, bytes: number): ClusterBuilder =>
@@ -14,7 +14,7 @@ const inEtcd = (bytes: number): ClusterBuilder =>
     'N1',
   )
 
-testCheck({ describe, it }, metadataValuesFit, {
+checkTester(metadataValuesFit, {
   passes: [
     { name: 'a value that proves a higher limit of etcd', snapshot: inEtcd(2_000_000) },
     {

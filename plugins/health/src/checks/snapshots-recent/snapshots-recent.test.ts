@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import type { NodeSettings, ReplicaView } from '@restate-preflight/core/model'
-import { clusterBuilder, memberReads, testCheck, type ClusterBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder, memberReads, type ClusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { withIdent, withRegistration } from '../../../test/broken-clusters.ts'
 import { withSnapshots } from '../../../test/snapshots.ts'
 import { snapshotsRecent } from './snapshots-recent.ts'
@@ -54,7 +54,7 @@ const failing = [
   { message: 'overdue', targets: ['N1'], data: { lag: 'n1 (N1) keeps failing to upload its snapshots' } },
 ] as const
 
-testCheck({ describe, it }, snapshotsRecent, {
+checkTester(snapshotsRecent, {
   passes: [
     { name: 'uploads that failed long ago', snapshot: withUploads([9, 250], [9, 250]) },
     { name: 'uploads that succeed again', snapshot: withUploads([4, 240], [4, 250], [5, 251]) },

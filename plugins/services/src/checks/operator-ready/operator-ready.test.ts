@@ -1,7 +1,7 @@
 import { errorRecord, facts } from '@restate-preflight/core'
 import type { OperatorResource, OperatorView } from '@restate-preflight/core/model'
-import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { clusterBuilder } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
 import { operatorReady } from './operator-ready.ts'
 
 const nowMs = Date.parse(clusterBuilder().build().endedAt)
@@ -26,7 +26,7 @@ const operated = (resources: OperatorView['resources'], unread: OperatorView['un
 const unreadFor = (code: 'RP2503' | 'RP2504') =>
   operated([cluster('ready', 900)], [{ kind: 'RestateDeployment', error: errorRecord(code) }])
 
-testCheck({ describe, it }, operatorReady, {
+checkTester(operatorReady, {
   passes: [{ name: 'a cluster that is Ready', snapshot: operated([cluster('ready', 900)]) }],
   finds: (
     [
