@@ -52,6 +52,7 @@ const oneNode = files(
   'fleet',
   'release-c7e92b09',
   'install',
+  'readme',
   'release-results',
   'dashboard',
   'faults',

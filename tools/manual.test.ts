@@ -13,8 +13,3 @@ it('the index links to every page, except the schemas that the page of formats l
   expect(pages).toContain('how-to/install.md')
   expect(pages.filter((page) => !index.includes(`](${page})`))).toEqual([])
 })
-
-it('the README has the custom check that the end-to-end tests run', () => {
-  const example = readFileSync(join(docs, 'examples/private-services.ts'), 'utf8')
-  expect(readFileSync(join(docs, '../README.md'), 'utf8')).toContain(example)
-})

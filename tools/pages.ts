@@ -103,7 +103,7 @@ const loadPlugins = async (): Promise<readonly LoadedPlugin[]> => {
 const readme = (screens: ReadonlyMap<string, string>): readonly [path: string, content: string] => {
   const path = join(root, 'README.md')
   const versions = new Intl.ListFormat('en-GB').format(serverVersions)
-  const between = /(?<=<!-- generated: versions -->\n\n)[^]*?(?=\n\n<!-- \/generated -->)/
+  const between = /(?<=<!-- generated: versions -->)[^]*?(?=<!-- \/generated -->)/
   return [
     path,
     (screens.get(path) ?? readFileSync(path, 'utf8')).replace(between, `Tested with Restate ${versions}.`),

@@ -16,7 +16,7 @@ import { handlers, object, type ObjectContext, service } from '@restatedev/resta
 import { afterAll, beforeAll, describe, expect, inject, it, onTestFinished, vi } from 'vitest'
 import { repository } from '../src/action-runner.ts'
 import { eventually } from '../src/eventually.ts'
-import { apartFromPace, binary, preflight } from '../src/preflight.ts'
+import { apartFromPace, preflight } from '../src/preflight.ts'
 import { githubPipeline, gitlabPipeline, shell } from '../src/printed-pipelines.ts'
 import { tokenProxy } from '../src/token-proxy.ts'
 
@@ -222,22 +222,6 @@ it('gives the one reason why a rule did not run for a manifest', async () => {
   expect(answer.match(/own\/rule [^.]*/g)).toEqual([
     'own/rule did not run: it reads deployments, and a manifest has no address',
   ])
-})
-
-it('refuses a release with the rule of the README, in a new npm package', async () => {
-  const readme = await readFile(join(repository, 'README.md'), 'utf8')
-  const [, text = '', code = ''] = /Enforce your own rules(.*?)```ts\n(.*?)```/s.exec(readme) ?? []
-  const [file = '', setting = '', config = '', command = ''] = Array.from(
-    text.matchAll(/`(.+?)`/g),
-    ([, word]) => word,
-  )
-  await write({ [`new/${file}`]: code, [`new/${config}`]: setting })
-  const { uri } = await serve(service({ name: 'Open', handlers: { get: async () => 1 } }))
-  const commands = `npm init -y; PATH="${dirname(binary())}:$PATH" ${command.replace('URL', uri)}`
-  expect(await shell(commands, { cwd: join(folder, 'new'), env })).toEqual({
-    exitCode: 5,
-    log: expect.stringContaining('Open is public'),
-  })
 })
 
 it('needs its plugins to remove a deployment only if custom checks are enforced', async () => {

@@ -39,9 +39,9 @@ describe('the table of results', () => {
     )
   })
 
-  it('differs from a release only if the changelog has the case, with exactly its codes and an action', () => {
-    const changelog = readFileSync(new URL('../../CHANGELOG.md', import.meta.url), 'utf8')
-    const rows = changelog.split('\n').map((line) => line.split(/ *\| */u).slice(1, -1))
+  it('differs from a release only if the upgrade page has the case, with exactly its codes and an action', () => {
+    const page = readFileSync(new URL('../../docs/how-to/upgrade.md', import.meta.url), 'utf8')
+    const rows = page.split('\n').map((line) => line.split(/ *\| */u).slice(1, -1))
     const changes = results.flatMap(({ run, earlier, today, corrected = run }) =>
       Object.values(earlier).flatMap((before) => (before === today ? [] : { corrected, before, today })),
     )

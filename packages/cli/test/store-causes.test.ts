@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url'
 import { errorRecord, facts } from '@restate-preflight/core'
 import { isCounted, memberReadOf } from '@restate-preflight/core/host'
 import { hasReadCalls } from '@restate-preflight/engine'
-import { headlineOf, pretty } from '@restate-preflight/reporters'
+import { headlineOf } from '@restate-preflight/reporters'
 import { clusterBuilder, memberReads, type MembersShape } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { readRecording } from '../src/connect/source.ts'
@@ -45,17 +45,6 @@ it('blames slow calls on a release only while no node is weak', async () => {
   const weak = await textWith({ fsyncMs: { N1: 700 } })
   expect(weak).toContain('the disk of n1 (N1) is slow')
   expect(weak).not.toMatch(/Since revision 8|nodes are healthy|[rR]oll back/)
-})
-
-it('shows a slow disk as in the README', async () => {
-  const cluster = scene(group(1_204, 'succeeded', [800, 1]))
-    .set(facts.memberReads, memberReads({ fsyncMs: { N1: 710 } }))
-    .change(facts.nodesConfiguration, (own) => ({ ...own, clusterName: 'shop' }))
-  const select = ['health/members-sound', 'health/calls-answered', 'services']
-  const screen = pretty(await judge(cluster.build(), { select, failOn: 'medium' }), { width: 80 })
-  await expect(`${'── check audit '.padEnd(80, '─')}\n${screen}`).toMatchFileSnapshot(
-    './screens/slow-disk.txt',
-  )
 })
 
 it('names the credentials if an external store cannot be read', async () => {
