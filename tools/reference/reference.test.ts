@@ -1,9 +1,9 @@
-import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { exitCodes } from '@restate-preflight/engine'
 import { defineCheck, facts, type Plugin } from '@restate-preflight/core'
-import { describe, expect, it } from 'vitest'
+import { afterAll, describe, expect, it } from 'vitest'
 import { cliPage } from './cli-page.ts'
 import { configPage } from './config-page.ts'
 import { environmentPage } from './environment-page.ts'
@@ -16,6 +16,7 @@ import { untestedAdvice } from './untested-advice.ts'
 
 const root = join(import.meta.dirname, '../..')
 const folder = mkdtempSync(join(tmpdir(), 'reference-'))
+afterAll(() => rmSync(folder, { recursive: true }))
 
 /** The cells of the row that starts with the given cell. */
 const row = (page: string, first: string): readonly string[] | undefined =>

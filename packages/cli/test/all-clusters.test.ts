@@ -1,6 +1,3 @@
-import { mkdtempSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { openHistory } from '@restate-preflight/history'
 import { loadConfig, type LoadedConfig, resolveSettings, type Settings } from '@restate-preflight/config'
 import type { Config } from '@restate-preflight/core'
@@ -11,6 +8,7 @@ import { openRecorder } from '../src/history/recorder.ts'
 import { prepare } from '../src/check/prepare.ts'
 import { showProgress } from '../src/output/progress.ts'
 import { openAll } from '../src/status/open.ts'
+import { temporaryFolder } from './folder.ts'
 
 const progress = showProgress({ isTerminal: false, width: 100, color: false })
 const signal = new AbortController().signal
@@ -74,10 +72,10 @@ describe('all clusters of a configuration', () => {
 
   it('are recorded, each in its own history', async () => {
     const loaded = await configured()
-    const folder = mkdtempSync(join(tmpdir(), 'preflight-all-'))
+    await using folder = await temporaryFolder()
     const settingsOf = (cluster?: string) => ({
       ...settingsIn(loaded)(cluster),
-      history: join(folder, 'history.db'),
+      history: folder.file('history.db'),
     })
     await checkAll({
       ...(await prepare(loaded, settingsOf())),
@@ -85,7 +83,7 @@ describe('all clusters of a configuration', () => {
       ...{ waivers: undefined, tool, signal, progress },
       openRecorder: (settings) => openRecorder(settings, { isTerminal: false, width: 100, color: false }),
     })
-    await using history = await openHistory(join(folder, 'history.db'))
+    await using history = await openHistory(folder.file('history.db'))
     expect((await history.clusters()).map(({ name }) => name).toSorted()).toEqual(['degraded', 'healthy'])
   })
 

@@ -1,10 +1,8 @@
-import { mkdtemp, writeFile } from 'node:fs/promises'
+import { writeFile } from 'node:fs/promises'
 import { readFileSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
 import { createServer as createSecureServer } from 'node:https'
 import type { AddressInfo, Server } from 'node:net'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { CollectorConfig } from '@restate-preflight/core/host'
 import {
@@ -18,9 +16,10 @@ import {
   systemClock,
 } from '@restate-preflight/engine'
 import { clusterBuilder } from '@restate-preflight/testkit'
-import { afterEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { resolveSettings } from '@restate-preflight/config'
 import { collecting } from '../src/check/own-facts.ts'
+import { temporaryFolder } from './folder.ts'
 
 const defaults = resolveSettings({
   flags: {},
@@ -118,7 +117,9 @@ describe('kubernetes-pods.ts', () => {
     }
     const tls = { cert: readFileSync(pem('server.pem')), key: readFileSync(pem('server.key')) }
     const port = await listen(createSecureServer(tls, answer))
-    const tokenFile = join(await mkdtemp(join(tmpdir(), 'preflight-token-')), 'token')
+    const folder = await temporaryFolder()
+    onTestFinished(folder[Symbol.asyncDispose])
+    const tokenFile = folder.file('token')
     await writeFile(tokenFile, 'hunter2-account-token\n')
     return { api: `https://localhost:${port}`, tokenFile }
   }

@@ -1,7 +1,7 @@
-import { mkdtempSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { describe, expect, it } from 'vitest'
+import { afterAll, describe, expect, it } from 'vitest'
 import { continuation, fill, refuseWithoutNode } from '../src/plan/run-plan.ts'
 import { openState, removeState, saveState } from '../src/plan/state-file.ts'
 
@@ -27,7 +27,9 @@ describe('the command of a plan', () => {
 
 describe('the state file of a plan', () => {
   const plan = { fingerprint: '42', to: null }
-  const file = join(mkdtempSync(join(tmpdir(), 'preflight-plan-')), 'plan.json')
+  const folder = mkdtempSync(join(tmpdir(), 'preflight-plan-'))
+  afterAll(() => rmSync(folder, { recursive: true }))
+  const file = join(folder, 'plan.json')
 
   it('continues the same plan, and refuses another one', () => {
     expect(openState(file, plan)).toEqual({ ...plan, done: [] })

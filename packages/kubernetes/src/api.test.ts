@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -11,6 +11,7 @@ import { openKubernetes } from './api.ts'
 vi.mock('node:tty', () => ({ isatty: () => false }))
 
 const folder = mkdtempSync(join(tmpdir(), 'preflight-api-'))
+afterAll(() => rmSync(folder, { recursive: true }))
 const server = createServer(({ headers }, response) =>
   response.end(JSON.stringify(headers.authorization ?? null)),
 )

@@ -1,10 +1,11 @@
-import { mkdtempSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
-import { describe, expect, it } from 'vitest'
+import { afterAll, describe, expect, it } from 'vitest'
 import { loadCredentials } from './kubeconfig.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'preflight-kubeconfig-'))
+afterAll(() => rmSync(folder, { recursive: true }))
 
 const file = (name: string, text: string): string => {
   writeFileSync(join(folder, name), text)
