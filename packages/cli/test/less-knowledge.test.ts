@@ -194,7 +194,7 @@ const goneIn = ({ findings }: Report): ReadonlySet<string> =>
 /** Whether a yes admits no gap, apart from the probes and services that older recordings never had. */
 const isPlain = (yes: string | null): boolean =>
   yes !== null &&
-  !/could not (?:run|be read)|not tried:|(?:calls|services|tried), because (?!no ingress was tried|the Admin API was not read)/.test(
+  !/could not (?:run|be read)|not tried:|(?:(?:calls|services|tried), because |services(?:, \w+)*: not checked \()(?!no ingress was tried|the Admin API was not read)/.test(
     yes.replaceAll(/\s+/g, ' '),
   )
 
