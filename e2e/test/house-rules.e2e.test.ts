@@ -116,7 +116,7 @@ describe('a service that breaks a rule', () => {
       /^exit 1: .*Cron\/tick pauses after 5 attempts.*2 of 3 custom checks ran/,
     )
     expect(await run(shared, 'gate', 'pre-deploy', ...nodes(), ...apartFromPace)).toMatch(
-      /^exit 0: .*0 of 3 custom checks ran.*acme\/state-is-small did not run without `enforceCustomChecks`.*enforceCustomChecks: true checks: acme\/cron-never-pauses: \{.* required: true \}/,
+      /^exit 0: .*0 of 3 custom checks ran.*3 checks of acme did not run without `enforceCustomChecks`.*enforceCustomChecks: true checks: acme\/cron-never-pauses: \{.* required: true \}/,
     )
   })
 
