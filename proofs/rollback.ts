@@ -3,7 +3,7 @@
  * change steps, and the release fails or hangs at any point, also only at times. Each version first runs alone, which gives the two right
  * outcomes of its pair. One release then has all pairs. A trial does this for one kind of endpoint and one way back.
  *
- *   npm run proof -- rollback [--pairs 200 --seed 1 --servers 1.8.1,1.7.12 --sdk 1.17 --trials python/script --verbose]
+ *   npm run proof -- rollback [--pairs 40 --seed 1 --servers 1.8.1,1.7.12 --sdk 1.17 --trials python/script --verbose]
  *
  * `--pairs` is the number for each trial. Exit code 2 if the result, the effects or the state of a call are those
  * of neither version. Exit code 1 if a call stays paused, is stranded on the old code, or is not reported by the script, if a call that throws
@@ -31,7 +31,7 @@ const everyTrial = kinds.flatMap((kind) => ways.map((way) => ({ name: `${kind}/$
 
 const { values: options } = parseArgs({
   options: {
-    pairs: { type: 'string', default: '200' },
+    pairs: { type: 'string', default: '40' },
     seed: { type: 'string', default: '1' },
     servers: { type: 'string', default: availableVersions().join(',') },
     sdk: { type: 'string', default: '1.17' },

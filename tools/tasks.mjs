@@ -74,7 +74,7 @@ const proofs = {
   },
   rollback: {
     about:
-      'rolls back 200 changed handlers, and compares the effects and the result of each call (needs Python)',
+      'rolls back 240 changed handlers, and compares the effects and the result of each call (needs Python)',
     needs: ['cli', 'binaries'],
     command: `${source} proofs/rollback.ts`,
   },

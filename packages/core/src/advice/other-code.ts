@@ -19,5 +19,5 @@ export const noteOnPreviousCode = (rollback: {
 }): readonly string[] => {
   const { hasWorked, stateful = [] } = rollback
   const state = stateful.length === 0 ? '' : `, and read the new state of ${list(stateful)}`
-  return hasWorked ? [`The previous code must understand the input and promises of open calls${state}.`] : []
+  return hasWorked ? [`The previous code must understand the input and promises of each call${state}.`] : []
 }
