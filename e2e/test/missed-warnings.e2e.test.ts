@@ -85,8 +85,8 @@ it('reports snapshots that fail until they are repaired, and refuses to deploy o
 
   const gate = () => preflight(['gate', 'pre-deploy', '--admin-url', n1.adminUrl, '--', 'echo', 'deployed'])
   await using next = await serveCounter()
-  const register = async () =>
-    (await preflight(['can-i', 'register', next.uri, '--admin-url', n1.adminUrl])).exitCode
+  const register = async (...flags: readonly string[]) =>
+    (await preflight(['can-i', 'register', next.uri, '--admin-url', n1.adminUrl, ...flags])).exitCode
   expect(await gate()).toMatchObject({ exitCode: 0, stdout: 'deployed' })
   expect(await register()).toBe(0)
   await Promise.all([cluster.node('n2').kill(), cluster.node('n3').kill()])
@@ -95,6 +95,7 @@ it('reports snapshots that fail until they are repaired, and refuses to deploy o
   ).rejects.toThrow()
   expect(await gate()).toMatchObject({ exitCode: 3, stdout: '' })
   expect(await register()).toBe(3)
+  expect(await register('--accept', 'outage')).toBe(0)
 })
 
 it('reports locked keys, a handler that has never answered, and a server that has lost its data', async () => {

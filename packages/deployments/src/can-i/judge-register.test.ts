@@ -160,6 +160,15 @@ describe.each<[rule: string, answer: string, cases: Record<string, ClusterBuilde
   })
 })
 
+it('needs evidence that the partitions work, unless the step may be the repair', () => {
+  const silent = registering(fresh(cart())).lose(facts.invocations).down('N2').down('N3')
+  expect(judge(registering(fresh(cart())).down('N3')).answer).toBe('yes')
+  expect(judge(silent)).toMatchObject({ answer: 'unknown', rule: 'partitions-unknown' })
+  expect(judge(silent).nextSteps.at(-1)?.text).toContain('--accept outage')
+  expect(judge(silent, ['outage']).answer).toBe('yes')
+  expect(judge(silent, ['rollback']).answer).toBe('yes')
+})
+
 it('needs no manifest for a known version of a Lambda function, but for an alias', () => {
   const answerFor = (suffix: string) =>
     judge(registering(known(unread)), [], `arn:aws:lambda:eu-west-1:0:function:cart:${suffix}`).answer

@@ -1,8 +1,8 @@
 import { type ActionText, agree, counted, type ErrorRecord, facts, valueOf } from '@restate-preflight/core'
 import { changeCalls, restate, selectionOf } from '@restate-preflight/core/helpers'
-import { countOf, deploymentFacts, elapsed } from '@restate-preflight/core/host'
+import { countOf, deploymentFacts, elapsed, lifecycleOf } from '@restate-preflight/core/host'
 import type { OpenCalls } from '@restate-preflight/core/model'
-import { shortList } from '@restate-preflight/engine/parts'
+import { findEvidence, noEvidence, shortList } from '@restate-preflight/engine/parts'
 import type { BreakingChange } from './breaking-changes.ts'
 import { callsThat, handlerNames } from '../calls-text.ts'
 import { handlerPairs } from './changes.ts'
@@ -13,7 +13,7 @@ import { codeChanged, codeUnknown, replayFails } from './pinned-code.ts'
 import { endpointUnreachable, restateRefuses } from './refusals.ts'
 import { errorsOf, type RegisterSituation } from './register-situation.ts'
 import { killedCalls } from './retries.ts'
-import { type DeploymentRule, type Objection, unreadObjection } from './ruling.ts'
+import { type DeploymentRule, type Objection, outage, unreadObjection } from './ruling.ts'
 import { lostSettings } from './settings.ts'
 import { callerName, callersText, together } from './uses.ts'
 import { registryLost } from './registry-lost.ts'
@@ -186,6 +186,14 @@ const usersUnread: Objections = ({ snapshot, breaking, known }) => {
   ]
 }
 
+/** The registry can still answer from its cache while no call works. */
+const partitionsUnknown: Objections = ({ snapshot }) => {
+  const lifecycle = lifecycleOf(snapshot)
+  const [error] = errorsOf(snapshot, facts.invocations)
+  if (error === undefined || findEvidence(snapshot, lifecycle, lifecycle.outages) !== null) return []
+  return [{ ...unreadObjection('the open calls', error), reason: noEvidence, consequence: outage }]
+}
+
 const brokenChecks: Objections = ({ checks }) =>
   checks.caused.map((found) => ({
     reason: `the check ${found.check} would fail: ${findingSummaryOf(found)}`,
@@ -237,4 +245,5 @@ export const registerRules: readonly DeploymentRule<RegisterSituation>[] = [
     answer: 'unknown',
     objections: (one) => [...refusalsOfStep('unknown')(one), ...unknownChecks(one)],
   },
+  { name: 'partitions-unknown', answer: 'unknown', objections: partitionsUnknown },
 ]

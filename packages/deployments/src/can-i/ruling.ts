@@ -27,12 +27,15 @@ export const shortCalls = 'short-calls'
 /** Accepts what the return to earlier code undoes. */
 export const rollback = 'rollback'
 
+/** Accepts that the cluster may not work, for a release that is meant to repair it. */
+export const outage = 'outage'
+
 /** The values for `--accept` that have no subject. */
-export const generalConsequences: readonly string[] = [shortCalls, rollback]
+export const generalConsequences: readonly string[] = [shortCalls, rollback, outage]
 
 /** A value for `--accept`. */
 export type Consequence =
-  `${(typeof consequenceKinds)[number]}:${string}` | typeof shortCalls | typeof rollback
+  `${(typeof consequenceKinds)[number]}:${string}` | typeof shortCalls | typeof rollback | typeof outage
 
 /** What a rule has against a step. */
 export interface Objection {

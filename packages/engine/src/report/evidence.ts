@@ -1,5 +1,5 @@
 /**
- * The one rule for a pass, which `check`, `gate` and `wait` share. The absence of findings is no evidence.
+ * The one rule for a pass, which `check`, `gate`, `wait` and `can-i register` share. The absence of findings is no evidence.
  * @packageDocumentation
  */
 
