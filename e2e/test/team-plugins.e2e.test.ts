@@ -52,6 +52,9 @@ it('loads TypeScript with module.exports', async () => {
     'package.json': '{ "type": "commonjs" }',
     'restate-preflight.config.ts': `module.exports = { plugins: [require.resolve('./rules.ts') as string] }`,
     'rules.ts': `import type { Plugin } from 'restate-preflight'\nconst ${api} = require('restate-preflight')
+      /*
+      export default is for ES modules.
+      */
       module.exports = ${definition('acme', `report('Too few')`)} as Plugin`,
   })
   expect(outcome).toEqual({ exitCode: 1, stdout: expect.stringContaining('Too few'), stderr: '' })

@@ -31,7 +31,8 @@ const completed = (specifier: string, parent = ''): string => {
 
 const load: module.LoadHookSync = (url, context, nextLoad) => {
   const source = isTypeScript(url) ? readFileSync(new URL(url), 'utf8') : ''
-  return moduleSyntax.test(source) && !/^module\.exports\b/m.test(source)
+  const code = source.replaceAll(/^[ \t]*\/\*[^]*?\*\//gm, '')
+  return moduleSyntax.test(code) && !/^module\.exports\b/m.test(code)
     ? { format: 'module-typescript', source, shortCircuit: true }
     : nextLoad(url, context)
 }
