@@ -77,7 +77,7 @@ const ways = [
     title: 'A new address for each version',
     platform: atNewAddresses,
     first: 'http://cart-v1:9080',
-    advice: 'No open call was found',
+    advice: 'No call is still failing because of the release',
   },
   {
     title: 'A fixed address',

@@ -63,7 +63,7 @@ const purposes: { readonly [Name in keyof typeof builtinProfiles]: string } = {
   default: 'regular checks',
   'pre-deploy': 'before a deployment',
   maintenance: 'before a node is stopped, for example for an upgrade',
-  audit: 'all checks, on a schedule, to find problems early',
+  audit: 'on a schedule, to find problems early: all checks except those that run on request',
 }
 
 const costText = ({ select = [], costly = false }: ProfileConfig, plugins: readonly Plugin[]): string => {

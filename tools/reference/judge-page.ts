@@ -10,8 +10,8 @@ import { code, referencePage } from './page.ts'
 /** `docs/reference/judge.md`: the rules and thresholds of the judge of calls. */
 export const judgePage = (): Promise<string> =>
   referencePage(
-    { title: 'The judge of calls', from: 'packages/core/src/calls/judge' },
-    '[Outages](../explanation/outages.md#how-calls-are-judged) explains the judge with examples. `restate-preflight calls SERVICE/HANDLER` shows the rule that has decided about a handler, and its baseline.',
+    { title: 'The rules for calls', from: 'packages/core/src/calls/judge' },
+    '[Outages](../explanation/outages.md#how-calls-are-judged) explains them with examples. `restate-preflight calls SERVICE/HANDLER` shows the rule that has decided about a handler, and its baseline.',
     '## Rules',
     'The first rule that applies decides. An outage fails `check`. A doubt is at most a medium finding, and keeps `verify` from passing, except for `hanging` and `left-hanging`.',
     markdownTable(
@@ -22,10 +22,17 @@ export const judgePage = (): Promise<string> =>
         text,
       ]),
     ),
+    'A single call is enough for an outage if it cannot reach its service. A late call stays late if it ends with an error, and errors that take longer than successes count from the start of their calls.',
+    '## Calls that cause no outage',
+    bullets(exceptions),
+    '## Faults that last',
+    'The errors and hangs of a release stay an outage until calls recover, or until Restate has deleted the calls from before the fault. An alert reports a recovery only if the calls do better than during the outage. These stay a medium finding while Restate has their calls:',
+    bullets([
+      'Calls and queues that are stuck for far longer than their handler needs, however many other calls succeed. Timers do not count.',
+      'A loop of delayed calls whose last call has failed. If that call succeeded or was cancelled, the loop was ended on purpose.',
+    ]),
     '## What the rules can miss',
-    Object.entries(limits)
-      .flatMap(([name, texts]) => texts.map((text) => `- ${code(name)}: ${text}`))
-      .join('\n'),
+    bullets(Object.entries(limits).flatMap(([name, texts]) => texts.map((text) => `${code(name)}: ${text}`))),
     '## Thresholds',
     "The setting [`outages`](../how-to/check-your-services.md#set-the-limits-of-a-handler) replaces some of these for a handler. Shares run from 0 to 1, and significance levels are those of Fisher's exact test.",
     markdownTable(
@@ -33,6 +40,15 @@ export const judgePage = (): Promise<string> =>
       Object.entries(thresholdTable).map(([name, [value, reason]]) => [code(name), String(value), reason]),
     ),
   )
+
+const bullets = (texts: readonly string[]): string => texts.map((text) => `- ${text}`).join('\n')
+
+const exceptions = [
+  'Cancelled calls, usual waits, and a batch that is being worked off, also by the previous deployment.',
+  'Fewer than ten errors of a known kind, if most calls succeed and no release is to blame. They are a medium finding.',
+  'Calls that end with 425 or 429, and timeouts (408) of shared handlers and plain services, which can be long polls. `verify` does not pass if their share rises. In an exclusive handler or the `run` of a workflow, a timeout is an error, unless `codes` lists 408.',
+  'Polling, for a limited time. Retries count as polling if they have a 4xx or expected code, if the handler regularly succeeds after retries, or if it has a configured `duration`.',
+]
 
 const limits = {
   'more-errors': [

@@ -223,7 +223,7 @@ export interface PolicyConfig {
 export interface CheckConfig {
   /** Severity of findings with the default severity of the check. Severities that depend on the data stay. */
   readonly severity?: Severity
-  /** Whether the result is inconclusive if the check is unknown. Default: set by the check. */
+  /** Whether the result is inconclusive if the check is unknown. With `true`, its findings also count where the profile lists it as `advisory`. Default: set by the check. */
   readonly required?: boolean
   /** Options that the check declares. */
   readonly options?: { readonly [name: string]: Json }

@@ -135,7 +135,7 @@ export const resultPart = (
 [ -z "$before" ] || say 'These calls were already failing before the release:' "$before"
 if [ -z "$rest$ids" ]; then
   rm -f "$saved"
-  say ${lines('No open call was found that the release has left failing. Calls that have ended are not repeated.', confirm)}
+  say ${lines('No call is still failing because of the release. Calls that have ended are not repeated.', confirm)}
   exit 0
 fi
 [ -z "$ids" ] || say 'Some calls that this script has paused have not resumed. Run it again.'
