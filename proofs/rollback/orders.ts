@@ -26,9 +26,9 @@ export const placeOrders = async (
   return placed
 }
 
-/** The condition in SQL for the calls of these orders. */
+/** The condition in SQL for the calls of these orders. Restate refuses an empty ID. */
 export const among = (orders: readonly { readonly id: string }[]): string =>
-  `id IN ('${orders.map(({ id }) => id).join("', '")}')`
+  orders.length === 0 ? 'false' : `id IN ('${orders.map(({ id }) => id).join("', '")}')`
 
 /** The result, the effects and the state of each order; undefined while its call is open. One-way calls have no order, so the effects are sorted. */
 export const readOutcomes = async (
