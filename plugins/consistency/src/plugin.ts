@@ -97,5 +97,5 @@ export default definePlugin(
     versionsAgree,
     versionsNeverFall,
   ],
-  { name: '@restate-preflight/plugin-consistency', version: '0.1.4' },
+  { name: '@restate-preflight/plugin-consistency', version: '0.1.5' },
 )
