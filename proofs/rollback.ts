@@ -47,7 +47,6 @@ if (trials.length < options.trials.split(',').length)
   throw new Error(`Unknown name in --trials. Use some of: ${everyTrial.map(({ name }) => name).join(', ')}.`)
 
 const sdk = await loadSdk(options.sdk)
-const random = randomOf(Number(options.seed))
 // The installation runs while the cluster starts.
 const python = trials.some(({ kind }) => kind === 'python') ? buildLedger() : undefined
 const servers: Readonly<Record<(typeof kinds)[number], Trial['serve']>> = {
@@ -69,6 +68,7 @@ const prove = async (version: ServerVersion) => {
   const ledger: Ledger = new Map()
   await using bank = await serveBank(ledger)
   await developer.register(bank)
+  const random = randomOf(Number(options.seed))
   const shared = { developer, ledger, version, adminUrl: cluster.node('n1').adminUrl }
   return await Promise.all(
     trials.map(async ({ name, kind, way }) => {
