@@ -17,7 +17,7 @@ const tests = [
 const pureRooms = [
   'packages/core/src/**/*.ts',
   'packages/reporters/src/**/*.ts',
-  'packages/*/src/**/screen.ts',
+  'packages/{deployments,maintenance,node-settings}/src/**/screen.ts',
   'plugins/*/src/checks/**/*.ts',
 ]
 

@@ -149,7 +149,11 @@ const whyNotCounted = (
     }
   if (result.targets.judged === 0)
     return { what: result.outcome === 'skipped' ? `did not run: ${result.reason}` : 'had no result' }
-  if (advisory) return { what: 'cannot fail this gate, so that a fix can be deployed', isConfigurable: findings.length > 0 }
+  if (advisory)
+    return {
+      what: 'cannot fail this gate, so that a fix can be deployed',
+      isConfigurable: findings.length > 0,
+    }
   if (findings.length === 0 || limit === 'never') return null
   if (findings.some(({ severity }) => compareSeverity(severity, limit) >= 0)) return null
   return { what: `stayed below the severity that fails the gate (${limit})`, isConfigurable: true }
