@@ -159,4 +159,7 @@ it('reports locked keys, a handler that has never answered, and a server that ha
   await expect(developer.call('Cart/0/add')).rejects.toThrow('404')
   for (const report of [await recorded(), await recorded()])
     expect([report.gate.exitCode, problems(report)]).toEqual([1, ['services/services-kept gone cluster']])
+  await developer.register(good)
+  await developer.call('Cart/0/add')
+  expect(problems(await recorded())).toEqual([])
 })

@@ -93,6 +93,11 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
     findings: ['services/deployments-answer no-answer'],
   },
   {
+    reason:
+      'The advice is to register the services again, which `missed-warnings.e2e.test.ts` does after a loss of all data',
+    findings: ['services/services-kept gone', 'services/services-kept removed'],
+  },
+  {
     reason: 'The tests have no Kafka broker',
     findings: ['services/subscriptions-deliver idle'],
   },

@@ -47,6 +47,9 @@ const play = (...reports: readonly Promise<Report>[]) => playFor(shop, reports)
 /** No schedule runs within minutes. */
 const playRare = (...reports: readonly Promise<Report>[]) => playFor({ ...shop, failsSoon: null }, reports)
 
+/** These runs have a single check, so they do not show that the cluster works. */
+const passed = 'shop: 1 test check passed'
+
 describe('an incident', () => {
   it.each<[string, readonly (readonly string[])[], string]>([
     ['is not opened by a node that only restarts', [['N5'], [], ['N5'], []], '- - - -'],
@@ -89,7 +92,7 @@ describe('an incident', () => {
     expect(alerts.slice(0, 3)).toMatchObject([
       { id: `${incident}-1`, since, status: 'firing', severity: 'high', previousSeverity: null },
       { id: `${incident}-2`, since, status: 'firing', severity: 'critical', previousSeverity: 'high' },
-      { id: `${incident}-3`, since, status: 'resolved', answer: 'shop works', fix: null },
+      { id: `${incident}-3`, since, status: 'resolved', answer: passed, fix: null },
     ])
     expect(alerts[3]?.incident).not.toBe(incident)
     expect((await play(...reports)).alerts).toEqual(alerts)
@@ -105,8 +108,8 @@ describe('an incident', () => {
   it('names its worst problem when it is resolved', async () => {
     const { alerts } = await play(...[['N1'], ['N1', 'N2'], ['N1'], []].map((nodes) => seen(down(...nodes))))
     const [, worst, , resolved = expect.unreachable()] = alerts
-    expect(resolved).toMatchObject({ answer: 'shop works', problem: worst?.answer })
-    expect(alertBodyOf([resolved], 'slack', 0)).toContain(`*Resolved: ${worst?.answer}*\\nNow: shop works`)
+    expect(resolved).toMatchObject({ answer: passed, problem: worst?.answer })
+    expect(alertBodyOf([resolved], 'slack', 0)).toContain(`*Resolved: ${worst?.answer}*\\nNow: ${passed}`)
     expect(JSON.parse(alertBodyOf([resolved], 'alertmanager', 0))).toMatchObject([
       { annotations: { summary: worst?.answer } },
     ])

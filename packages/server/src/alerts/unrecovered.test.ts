@@ -24,7 +24,7 @@ const reportAt = async (all: readonly Call[], hours: number): Promise<Report> =>
 it.each([
   ['stay slow', calls(1, 30, 8), /Closed: .*Now: shop: the outage of .* have become usual/],
   ['are no longer retained', [], /Closed: .*Now: shop: the outage of .* no recent call/],
-  ['recover', calls(1, 30, 1), /Resolved: .*Now: shop.* work/],
+  ['recover', calls(1, 30, 1), /Resolved: .*Now: shop: 1 test check passed/],
 ])('ends the incident of slow calls that %s with the true reason', async (_, later, text) => {
   const all = [...calls(-1, 0, 1), ...calls(0, 1, 8), ...later]
   const { state } = afterRun(noIncidents, watched, await reportAt(all, 0.5))
