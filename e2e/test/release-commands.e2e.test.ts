@@ -26,7 +26,7 @@ describe.each([
   ['d66bca4f', 24, '--config own.yaml --from snapshot-half-fails.json'],
   ['8040610f', 22, '--config plugin.yaml --from snapshot-failing.json'],
   ['18532c08', 12, '--config plugin.yaml --from snapshot-healthy.json'],
-  ['1407f362', 11, 'audit --config own.yaml --from snapshot-healthy.json'],
+  ['1407f362', 11, '--fail-on medium --config own.yaml --from snapshot-healthy.json'],
 ])('the command lines of %s', (commit, count, failing) => {
   const files = release(commit)
   // Under their own names, each run would find them.
