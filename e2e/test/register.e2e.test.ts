@@ -294,7 +294,6 @@ it('does not blame the Admin API for a misspelled fact', async () => {
     fixture('misspelled.json'),
   ])
   const text = stdout.replaceAll(/\s+/g, ' ')
-  expect(text).toContain('servces')
-  expect(text).toContain('services, because their check has crashed')
+  expect(text).toContain('acme/services-private: it uses the fact "servces"')
   expect(text).not.toContain('could not be read')
 })
