@@ -29,12 +29,13 @@ const at = (version: ServerVersion): Announced => {
   return found
 }
 
+// On a new machine, this first builds an image for each version, which can take a minute each.
 beforeAll(async () => {
   for (const version of availableVersions()) {
     await using cluster = await startCluster({ nodes: 1, version })
     announced.set(version, await reflectServer(cluster.node('n1').address))
   }
-}, 90_000)
+}, 400_000)
 
 afterAll(() => announced.clear())
 
