@@ -33,6 +33,9 @@ export interface CallBench extends AsyncDisposable {
   clear(): Promise<void>
 }
 
+/** Matches all steps of a move. */
+export const moves = /move (it|them) there|^First pause|Then move|^Then resume, so/
+
 /** The number of slots of the invoker. */
 export const slots = 8
 

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net'
 import { defaultVersion, serveEndpoint, serveServices } from '@restate-preflight/local-cluster'
 import { createEndpointHandler } from '@restatedev/restate-sdk'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
-import { type CallBench, openCallBench, slots } from '../src/call-bench.ts'
+import { type CallBench, moves, openCallBench, slots } from '../src/call-bench.ts'
 import { eventually } from '../src/eventually.ts'
 import { job, jobWithoutRun, retries } from '../src/jobs.ts'
 import type { Report } from '../src/preflight.ts'
@@ -18,8 +18,6 @@ const hasFailed = (times: number) =>
   `id IN (SELECT id FROM sys_invocation WHERE retry_count >= ${times} AND status = 'backing-off' UNION SELECT id FROM sys_journal_events GROUP BY id HAVING count(*) >= ${times})`
 const hasPausedTwice =
   "id IN (SELECT id FROM sys_journal_events WHERE event_type = 'Paused' GROUP BY id HAVING count(*) = 2)"
-const moves = /move (it|them) there|^First pause|Then move|^Then resume, so/
-
 interface Answer {
   readonly nextSteps: Report['findings'][number]['actions']
 }

@@ -12,7 +12,7 @@ import {
   type WorkflowContext,
 } from '@restatedev/restate-sdk'
 import { expect, it, vi } from 'vitest'
-import { openCallBench } from '../src/call-bench.ts'
+import { moves, openCallBench } from '../src/call-bench.ts'
 import { eventually } from '../src/eventually.ts'
 import { job, retries } from '../src/jobs.ts'
 import { startOwnServer } from '../src/own-server.ts'
@@ -204,7 +204,7 @@ it('moves the calls that a finding counts, skips their delay, and touches no oth
   await bench.until(failing, 'id IN (SELECT id FROM sys_journal_events GROUP BY id HAVING count(*) >= 2)')
   const latest = await bench.deploy(job('Order', { isBroken: false }))
   const { actions } = await bench.found('calls-succeed retried', '12 calls keep failing')
-  await bench.follow(actions, /the 12 calls, move/, healthy)
+  await bench.follow(actions, moves, healthy)
   // Their next attempt would be in an hour.
   await bench.until(failing, `completion_result = 'success' AND pinned_deployment_id = '${latest}'`)
 })
