@@ -9,10 +9,14 @@ export const failedUploadsOf = (reads: readonly MemberRead[], node: string): num
   return failed >= limits.failedUploads ? failed : 0
 }
 
-/** Whether an upload has just failed, and only a further read shows whether that goes on. */
-export const mayFailUploads = (series: Series): boolean =>
-  (series.at(-1)?.uploads?.failed ?? 0) > (series.at(-2)?.uploads?.failed ?? 0) &&
-  countFailures(series) < limits.failedUploads
+/** Whether an upload has failed, and only a further read shows whether that goes on. */
+export const mayFailUploads = (series: Series): boolean => {
+  const last = series.at(-1)?.uploads
+  if (last === undefined || last.failed === 0 || countFailures(series) >= limits.failedUploads) return false
+  if (last.failed > (series.at(-2)?.uploads?.failed ?? 0)) return true
+  // Restate can take longer than the pause between two reads to repeat an upload.
+  return series.length < limits.patientReads && series[0]?.uploads?.succeeded === last.succeeded
+}
 
 const countFailures = (series: Series): number => {
   const last = series.at(-1)?.uploads
