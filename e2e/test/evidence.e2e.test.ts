@@ -26,12 +26,11 @@ interface Outage {
 }
 
 const storeNode = { roles: ['metadata-server'] } as const
+const worker = { roles: ['worker'] } as const
+const withoutWorker = { roles: ['admin', 'http-ingress', 'log-server', 'metadata-server'] } as const
 const outages: Readonly<Record<string, Outage>> = {
   'two of three nodes are dead': { killed: ['n2', 'n3'] },
-  'the only replicas of some partitions are dead': {
-    cluster: { replication: 1, partitions: 12 },
-    killed: ['n3'],
-  },
+  'the only worker is dead': { cluster: { nodes: [withoutWorker, worker], replication: 1 }, killed: ['n2'] },
   'the node is cut off from the others': { cluster: { partitions: 12 }, cutOff: 'n1' },
   'the cluster is not provisioned': { cluster: { from: 'waiting' } },
   'only the metadata store has lost its quorum': {
@@ -84,10 +83,10 @@ const ways: Readonly<Record<string, Way>> = {
     flags: (cluster) => [...byNode(cluster), '-S'],
     lacks: [...gates, ...aboutNodes, 'serve'],
   },
-  'a snapshot of the nodes': { flags: saved(byNode), refuses: live },
+  'a snapshot of the nodes': { flags: saved(byNode), refuses: [...live, ...aboutServices] },
   'a snapshot of the Admin API': {
     flags: saved(byAdminUrl),
-    refuses: live,
+    refuses: [...live, ...aboutServices],
     lacks: aboutNodes,
     isAdminApi: true,
   },
@@ -159,7 +158,12 @@ const sayingYes = async (asked: readonly string[], way: Way, outage: Outage): Pr
   }
   await writeFile(config, JSON.stringify(settings))
   const flags = ['--config', config, ...(await way.flags(cluster))]
-  const env = { ...patience, ...way.env?.(cluster) }
+  // Requests to a node that is cut off last until their timeout.
+  const env = {
+    ...patience,
+    ...(outage.cutOff && { RESTATE_PREFLIGHT_RPC_TIMEOUT: '5s' }),
+    ...way.env?.(cluster),
+  }
   const yes = new Set<string>()
   const waiting = [...asked]
   const work = async () => {
