@@ -29,13 +29,12 @@ const at = (version: ServerVersion): Announced => {
   return found
 }
 
-// On a new machine, this first builds an image for each version, which can take a minute each.
 beforeAll(async () => {
   for (const version of availableVersions()) {
     await using cluster = await startCluster({ nodes: 1, version })
     announced.set(version, await reflectServer(cluster.node('n1').address))
   }
-}, 400_000)
+}, 90_000)
 
 afterAll(() => announced.clear())
 
