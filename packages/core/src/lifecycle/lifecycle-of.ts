@@ -1,6 +1,7 @@
 import { draftOf, toAction } from '../advice/action.ts'
 import { cautionFor, withoutDanger } from '../advice/dangerous-steps.ts'
 import { pollingCalls } from '../calls/judge/polling.ts'
+import { derived } from '../facts/derived.ts'
 import { handlerDoubts } from '../outages/handlers.ts'
 import { outagesIn } from '../outages/outages-in.ts'
 import { podsIn, stepsInPods } from '../advice/pod-steps.ts'
@@ -12,7 +13,7 @@ import type { Lifecycle } from './state.ts'
 import { isSettling, transitionsIn } from './transitions.ts'
 
 /** Derives the state of the cluster and its nodes. Pure. Every snapshot has exactly one state. */
-export const lifecycleOf = (snapshot: Snapshot): Lifecycle => {
+export const lifecycleOf: (snapshot: Snapshot) => Lifecycle = derived((snapshot: Snapshot) => {
   const view = viewCluster(snapshot)
   const nodes = new Map(view.nodes.map((node) => [node.key, nodeStateOf(view, node)]))
   for (const { state, judge, nextSteps } of clusterStateTable) {
@@ -40,4 +41,4 @@ export const lifecycleOf = (snapshot: Snapshot): Lifecycle => {
     }
   }
   throw new Error('the last state of a cluster always holds')
-}
+})
