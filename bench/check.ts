@@ -74,12 +74,11 @@ const costsOf = async (cluster: LocalCluster, groups: readonly (readonly Command
   }
   for (const commands of groups) await elapsedMs(commands)
   const idleShare = (await cpuMsOf(() => delay(5_000), 0)) / 5_000
-  let turn = 0
   const all = await medians(rounds, async () => {
     const row: number[] = []
-    // The order changes, because a command can slow down the next one.
-    const order = turn++ % 2 === 0 ? [...groups.entries()] : [...groups.entries()].reverse()
-    for (const [index, commands] of order) {
+    // The order is random, because a command can slow down the next one.
+    const drawn = groups.map((commands, index) => ({ commands, index, lot: Math.random() }))
+    for (const { commands, index } of drawn.toSorted((a, b) => a.lot - b.lot)) {
       const work = async () => (row[index] = sum(await elapsedMs(commands)))
       row[groups.length + index] = await cpuMsOf(work, idleShare)
     }

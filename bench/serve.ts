@@ -1,7 +1,8 @@
 /**
  * Measures the cost of `serve` for 50 simulated clusters with three nodes each, at one check a minute, while it answers health probes as
  * fast as they come. `npm run bench -- serve [--against FILE] [--real]`. It runs this package file in the same minutes, and exits with 1 if a
- * figure is over 15% worse. With `--real`, the 50 names all stand for one real cluster, whose metrics are far larger.
+ * figure is over 15% worse. With `--real`, the 50 names all stand for one real cluster, whose metrics are far larger, and
+ * the builds run one after the other.
  */
 import type { ChildProcess } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
@@ -62,10 +63,7 @@ const stop = async ({ serving }: Server): Promise<void> => {
   serving.kill()
   await serving
 }
-const servers = await Promise.all(builds.map(start))
 
-const readEach = (file: string, parse: (text: string) => number): Promise<readonly number[]> =>
-  inTurn(servers, async ({ serving }) => parse(await readFile(`/proc/${serving.pid}/${file}`, 'utf8')))
 /** The sum of the user time and the system time. */
 const cpuSeconds = (stat: string): number => {
   const fields = stat.split(') ')[1]?.split(' ') ?? []
@@ -75,19 +73,24 @@ const megabytes = (status: string): number => Number(/VmRSS:\s+(\d+)/u.exec(stat
 const asked = (): number =>
   clusters.flatMap((cluster) => [...cluster.asked().values()]).reduce((sum, count) => sum + count, 0)
 
-// V8 compiles what runs often only after a while.
-await setTimeout(60_000)
-
-const before = await readEach('stat', cpuSeconds)
-let highest: readonly number[] = []
-for (let sample = 0; sample < 12 * minutes; sample++) {
-  await setTimeout(5_000)
-  highest = (await readEach('status', megabytes)).map((now, index) => Math.max(now, highest[index] ?? 0))
+const costOf = async (build: string): Promise<{ readonly highest: number; readonly percent: number }> => {
+  const server = await start(build)
+  const read = (file: string): Promise<string> => readFile(`/proc/${server.serving.pid}/${file}`, 'utf8')
+  // V8 compiles what runs often only after a while.
+  await setTimeout(60_000)
+  const before = cpuSeconds(await read('stat'))
+  let highest = 0
+  for (let sample = 0; sample < 12 * minutes; sample++) {
+    await setTimeout(5_000)
+    highest = Math.max(highest, megabytes(await read('status')))
+  }
+  const percent = (100 * (cpuSeconds(await read('stat')) - before)) / (60 * minutes)
+  await stop(server)
+  return { highest, percent }
 }
-const percent = (await readEach('stat', cpuSeconds)).map(
-  (seconds, index) => (100 * (seconds - (before[index] ?? NaN))) / (60 * minutes),
-)
-await Promise.all(servers.map(stop))
+
+// Together, two builds would overload the real cluster.
+const costs = real ? await Array.fromAsync(builds, costOf) : await Promise.all(builds.map(costOf))
 
 const timeProbes = async ({ url }: Server): Promise<number> => {
   const started = performance.now()
@@ -112,9 +115,13 @@ const probeSeconds = await medians(rounds, async () => {
 console.log(`${clusterCount} clusters, one check a minute, ${minutes} min`)
 if (real === undefined) console.log(`${rpcs} RPCs of checks during the probes`)
 printFigures(
-  { figure: 'MB of memory', ...compared(highest), goal: 150 },
+  { figure: 'MB of memory', ...compared(costs.map(({ highest }) => highest)), goal: 150 },
   // With a real cluster, the requests alone take more than the goal.
-  { figure: 'percent of a core', ...compared(percent), goal: real ? undefined : 5 },
+  {
+    figure: 'percent of a core',
+    ...compared(costs.map(({ percent }) => percent)),
+    goal: real ? undefined : 5,
+  },
   { figure: 'seconds for 1,000 probes', ...compared(probeSeconds), goal: 1 },
 )
 await Promise.all(clusters.map((cluster) => cluster.stop()))
