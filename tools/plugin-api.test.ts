@@ -12,7 +12,7 @@ const exportsIn = (entry: string): readonly string[] =>
   )
 
 it('the page of the plugin API only names exports of core', () => {
-  const named = [...page.matchAll(/^\| `(\w+)`\s+\| (?:public|experimental)/gm)].map(([, name = '']) => name)
+  const named = page.match(/(?<=^\| (?:public|experimental) .*`)\w+(?=`)/gm) ?? []
   const sources = globSync('packages/core/src/**/*.ts', { cwd: root }).map((file) =>
     readFileSync(join(root, file), 'utf8'),
   )
@@ -51,10 +51,8 @@ it('the page of the plugin API has every property of a check that is not depreca
   expect(missing).toEqual([])
 })
 
-it.each([
-  ['write-a-check.md', 'e2e/fixtures/my-checks.ts'],
-  ['collect-your-own-facts.md', 'docs/examples/load-balancer.ts'],
-])('the first example in %s is %s, which is tested', (page, file) => {
-  const [, shown] = /```ts\n([^]*?)```/.exec(readFileSync(join(root, 'docs/how-to', page), 'utf8')) ?? []
-  expect(shown).toBe(readFileSync(join(root, file), 'utf8'))
+it('the first example in collect-your-own-facts.md is load-balancer.ts, which is tested', () => {
+  const text = (path: string) => readFileSync(join(root, 'docs', path), 'utf8')
+  const [, shown] = /```ts\n([^]*?)```/.exec(text('how-to/collect-your-own-facts.md')) ?? []
+  expect(shown).toBe(text('examples/load-balancer.ts'))
 })

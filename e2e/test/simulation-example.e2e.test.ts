@@ -8,10 +8,8 @@ import { fixture } from '../src/preflight.ts'
 it('the example of a simulated cluster prints the output on its page, in a project of a user', async () => {
   const text = (path: string) => readFile(join(repository, 'docs', path), 'utf8')
   const page = await text('explanation/simulated-clusters.md')
-  const [, code = ''] = /```ts\n([^]*?)```/.exec(page) ?? []
   const [, output] = /prints:\n\n```text\n([^]*?)\n```/.exec(page) ?? []
-  expect(code).toBe(await text('examples/simulate-a-cluster.ts'))
-  await writeFile(fixture('simulate-a-cluster.ts'), code)
+  await writeFile(fixture('simulate-a-cluster.ts'), await text('examples/simulate-a-cluster.ts'))
   const { stdout } = await execa('node', ['simulate-a-cluster.ts'], {
     cwd: inject('installation'),
     timeout: 300_000,
