@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs'
 import { mkdtemp } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { serveRestarts, startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import {
@@ -13,7 +12,7 @@ import {
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { followAdvice } from '../src/advice.ts'
 import { eventually } from '../src/eventually.ts'
-import { check, preflight } from '../src/preflight.ts'
+import { check, fixture, preflight } from '../src/preflight.ts'
 import { stopAfterFailure } from '../src/stop-after-failure.ts'
 
 interface Answer {
@@ -44,7 +43,7 @@ describe('stopping nodes of a cluster of three', () => {
   it('restarts all nodes, one at a time', async () => {
     await using restarts = await serveRestarts(cluster)
     const pids = cluster.nodes.map(({ pid }) => pid)
-    const state = join(await mkdtemp(join(tmpdir(), 'preflight-plan-')), 'plan.json')
+    const state = join(await mkdtemp(fixture('plan-')), 'plan.json')
     const { exitCode, stdout, stderr } = await preflight([
       ...['plan', 'rolling-restart', '-s', cluster.addresses.join(',')],
       ...['--run', restarts.command, '--wait', '2m', '--state', state],
@@ -146,7 +145,7 @@ it('restarts the only node of a cluster if the pause is accepted, and everything
   await cluster.provision()
   await cluster.waitUntilServing({ settled: false })
   await using restarts = await serveRestarts(cluster)
-  const state = join(await mkdtemp(join(tmpdir(), 'preflight-plan-')), 'plan.json')
+  const state = join(await mkdtemp(fixture('plan-')), 'plan.json')
   const plan = ['plan', 'rolling-restart', '-s', cluster.addresses.join(','), '--run', restarts.command]
   const { pid } = cluster.node('n1')
   const refused = await preflight([...plan, '--state', state, '--wait', '1s'])

@@ -1,5 +1,4 @@
 import { cp, mkdtemp, readFile, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { describe, expect, it } from 'vitest'
@@ -7,6 +6,7 @@ import { parse } from 'yaml'
 import { repository } from '../src/action-runner.ts'
 import { chartFolder, helm, noHelm, render, type Rendered } from '../src/chart.ts'
 import { program } from '../src/program.ts'
+import { fixture } from '../src/preflight.ts'
 
 const promtool = program('promtool', 'promtool')
 
@@ -180,7 +180,7 @@ describe.skipIf(noHelm !== undefined)('the Helm chart', () => {
         .filter(({ kind }) => kind === 'PrometheusRule')
         .flatMap(({ spec }) => spec?.['groups'])
       const rules = JSON.stringify({ groups })
-      const cwd = await mkdtemp(join(tmpdir(), 'preflight-rules-'))
+      const cwd = await mkdtemp(fixture('rules-'))
       await writeFile(join(cwd, 'rules.json'), rules)
       await cp(join(repository, 'e2e/fixtures/chart-alerts.test.yaml'), join(cwd, 'test.yaml'))
       await cp(join(repository, 'e2e/fixtures/serve-alerts.test.yaml'), join(cwd, 'serve.yaml'))

@@ -1,5 +1,4 @@
 import { cp, mkdtemp, readFile, symlink } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { simulate } from '@restate-preflight/testkit/simulation'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
@@ -7,7 +6,7 @@ import { parse } from 'yaml'
 import { repository } from '../src/action-runner.ts'
 import { noHelm, render } from '../src/chart.ts'
 import { noKubernetes, startKubernetes, type Kubernetes } from '../src/kubernetes.ts'
-import { preflight } from '../src/preflight.ts'
+import { fixture, preflight } from '../src/preflight.ts'
 import { operated } from '../src/restate-operator.ts'
 
 const text = (path: string) => readFile(join(repository, 'docs', path), 'utf8')
@@ -47,7 +46,7 @@ describe.skipIf(noKubernetes !== undefined)('the API server of Kubernetes', () =
   const { namespace, statefulSet, podLabels } = operated
   let kubernetes: Kubernetes
   beforeAll(async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'preflight-recipes-'))
+    const folder = await mkdtemp(fixture('recipes-'))
     await cp(join(repository, 'docs/examples/recipes'), folder, { recursive: true })
     await symlink(join(repository, 'charts'), join(folder, 'charts'))
     kubernetes = await startKubernetes(folder)

@@ -1,6 +1,5 @@
 import { once } from 'node:events'
 import { mkdtemp, readFile, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { operatorDefinitions } from '@restate-preflight/local-cluster/kubernetes'
@@ -10,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { parse } from 'yaml'
 import { repository } from '../src/action-runner.ts'
 import { noKubernetes, startKubernetes, type Kubernetes } from '../src/kubernetes.ts'
-import { binary, preflight, type Report, stepsText } from '../src/preflight.ts'
+import { binary, fixture, preflight, type Report, stepsText } from '../src/preflight.ts'
 import { operated } from '../src/restate-operator.ts'
 import { onTerminal } from '../src/terminal.ts'
 
@@ -111,7 +110,7 @@ describe.skipIf(noKubernetes !== undefined)('--namespace', () => {
   const shop = () => ['-n', 'shop', '-s', cluster.addresses.join(',')]
 
   beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'preflight-namespace-'))
+    folder = await mkdtemp(fixture('namespace-'))
     kubernetes = await startKubernetes(folder)
     cluster = await simulate({ nodes: [0, 1, 2].map((index) => ({ name: `restate-${index}` })) })
     const items = [

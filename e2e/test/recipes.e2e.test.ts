@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs'
 import { mkdtemp, readFile, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { findFreePorts, startPostgres, whyNoPostgres } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
@@ -8,7 +7,7 @@ import { describe, expect, inject, it, onTestFinished } from 'vitest'
 import { parse } from 'yaml'
 import { repository } from '../src/action-runner.ts'
 import { eventually } from '../src/eventually.ts'
-import { binary, preflight } from '../src/preflight.ts'
+import { binary, fixture, preflight } from '../src/preflight.ts'
 import { program } from '../src/program.ts'
 
 const file = (name: string) => join(repository, 'docs/examples/recipes', name)
@@ -82,7 +81,7 @@ describe('the recipe', () => {
     const database = new URL(await postgres.createDatabase())
     const { POSTGRES_USER: user } = services['postgres']?.environment ?? {}
     await postgres.query(database.href, `create database ${user}`)
-    const folder = await mkdtemp(join(tmpdir(), 'preflight-compose-'))
+    const folder = await mkdtemp(fixture('compose-'))
     await writeFile(
       join(folder, 'restate-preflight.config.yaml'),
       'clusters: { shop: { addresses: [127.0.0.1:1] } }',
@@ -161,7 +160,7 @@ describe('the recipe', () => {
     ['nothing', 3, 'RESTATE UNKNOWN'],
   ])('for Nagios prints the right status for %s, before any warning', async (scenario, exitCode, word) => {
     // Checks the recording instead of the address that the script passes.
-    const bin = await mkdtemp(join(tmpdir(), 'preflight-nagios-'))
+    const bin = await mkdtemp(fixture('nagios-'))
     const command = join(inject('installation'), 'node_modules/.bin/restate-preflight')
     const stub = `#!/bin/sh\necho A warning >&2\nexec ${command} check --from "${recorded(scenario)}" -o nagios\n`
     await writeFile(join(bin, 'restate-preflight'), stub, { mode: 0o755 })

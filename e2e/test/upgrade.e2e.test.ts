@@ -1,5 +1,4 @@
 import { mkdtemp } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import {
   serveRestarts,
@@ -12,7 +11,7 @@ import {
 import { type Counter, counterIn } from '@restate-preflight/local-cluster/harness'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { eventually } from '../src/eventually.ts'
-import { check, preflight, problems } from '../src/preflight.ts'
+import { check, fixture, preflight, problems } from '../src/preflight.ts'
 import { solve } from '../src/solve.ts'
 import { stopAfterFailure } from '../src/stop-after-failure.ts'
 
@@ -33,7 +32,7 @@ describe('a rolling upgrade from 1.7.12 to 1.8.1 under load', () => {
     counter = await counterIn(cluster)
     answered = counter.callUntil(end.signal)
     upgrades = await serveRestarts(cluster, { version: '1.8.1' })
-    state = join(await mkdtemp(join(tmpdir(), 'preflight-plan-')), 'plan.json')
+    state = join(await mkdtemp(fixture('plan-')), 'plan.json')
   })
   afterAll(async () => {
     end.abort()
@@ -113,7 +112,7 @@ describe.concurrent('versions of nodes', () => {
     await cluster.provision({ partitions: 1 })
     await cluster.waitUntilServing({ settled: false })
     const [address = ''] = cluster.addresses
-    const before = join(await mkdtemp(join(tmpdir(), 'preflight-settings-')), 'before.json')
+    const before = join(await mkdtemp(fixture('settings-')), 'before.json')
     // On a busy machine, an answer can be missing.
     await vi.waitFor(async () => {
       const { exitCode, stderr } = await preflight(['capture', '-s', address, '-o', before])
