@@ -73,7 +73,12 @@ const megabytes = (status: string): number => Number(/VmRSS:\s+(\d+)/u.exec(stat
 const asked = (): number =>
   clusters.flatMap((cluster) => [...cluster.asked().values()]).reduce((sum, count) => sum + count, 0)
 
-const costOf = async (build: string): Promise<{ readonly highest: number; readonly percent: number }> => {
+interface Cost {
+  readonly highest: number
+  readonly percent: number
+}
+
+const costOf = async (build: string): Promise<Cost> => {
   const server = await start(build)
   const read = (file: string): Promise<string> => readFile(`/proc/${server.serving.pid}/${file}`, 'utf8')
   // V8 compiles what runs often only after a while.
@@ -89,8 +94,10 @@ const costOf = async (build: string): Promise<{ readonly highest: number; readon
   return { highest, percent }
 }
 
+const costs: Cost[] = []
 // Together, two builds would overload the real cluster.
-const costs = real ? await Array.fromAsync(builds, costOf) : await Promise.all(builds.map(costOf))
+if (real) for (const build of builds) costs.push(await costOf(build))
+else costs.push(...(await Promise.all(builds.map(costOf))))
 
 const timeProbes = async ({ url }: Server): Promise<number> => {
   const started = performance.now()
