@@ -49,6 +49,10 @@ const throws = after((context) => context.run('price', () => Promise.reject(new 
 const cart = (name: string, add: Handler, others = {}) => service({ name, handlers: { add, ...others } })
 const serve = async (...services: Services) => resources.use(await serveServices(services))
 const release = async (...services: Services) => developer.register(await serve(...services))
+const releaseOlder = async (...services: olderSdk.ServiceDefinition<string, unknown>[]) => {
+  const handler = olderSdk.createEndpointHandler({ services, logger: () => undefined })
+  return developer.register(resources.use(await serveEndpoint(handler)))
+}
 
 const callOften = async (target: string): Promise<void> => {
   await until('the service answers', () =>
@@ -102,6 +106,22 @@ const result = (exitCode: number, text: string | RegExp = '') => ({
 })
 
 describe.concurrent('the rollback', () => {
+  it('lists waiting calls that seemed to hang until their suspension, as with an older SDK', async () => {
+    await release(cart('Mute', works))
+    await callOften('Mute/add')
+    const add = async (context: olderSdk.Context) => {
+      await context.run('reserve', () => undefined)
+      await context.awakeable().promise
+    }
+    await releaseOlder(
+      olderSdk.service({ name: 'Mute', handlers: { add }, options: { inactivityTimeout: 30_000 } }),
+    )
+    const calls = await send('Mute/add')
+    expect(await verify('Mute')).toEqual(result(1))
+    await allAre(calls, "status = 'suspended'")
+    expect(await rollBack('Mute')).toEqual(result(1, 'hang: Mute/add: 6 calls Calls that wait'))
+  })
+
   it('repeats the options of the old deployment, names what it undoes, and moves only failing calls', async () => {
     const options = { additional_headers: { 'x-key': 's3cret' }, metadata: { note: "it's $(touch hit) <B>" } }
     const old = await developer.register(await serve(cart('Cart', works)), options)
@@ -248,12 +268,7 @@ describe.concurrent('the rollback', () => {
   })
 
   it('leaves calls that an older SDK cannot take, and fails', async () => {
-    const services = [olderSdk.service({ name: 'Older', handlers: { add: async () => 1 } })]
-    await developer.register(
-      resources.use(
-        await serveEndpoint(olderSdk.createEndpointHandler({ services, logger: () => undefined })),
-      ),
-    )
+    await releaseOlder(olderSdk.service({ name: 'Older', handlers: { add: async () => 1 } }))
     await callOften('Older/add')
     const id = await release(cart('Older', throws))
     const calls = await send('Older/add')

@@ -174,6 +174,21 @@ it('only touches a call that hangs with --move-all', () => {
   expect(runWith({ preflight }, '--move-all').changes).toContain('pause inv_1')
 })
 
+it.each([1, 2, 3])('reports calls that only read %i misses, as they change their status', (read) => {
+  const preflight = `*--hanging*--summary) echo >> reads; [ $(wc -l < reads) -eq ${read} ] || echo 6 calls ;;`
+  expect(runWith({ preflight })).toMatchObject({ status: 1, stderr: expect.stringContaining('6 calls') })
+})
+
+it.each([1, 2])('succeeds if the calls end after read %i', (read) => {
+  const preflight = `*--hanging*--summary) echo >> reads; [ $(wc -l < reads) -gt ${read} ] || echo 6 calls ;;`
+  expect(runWith({ preflight }).status).toBe(0)
+})
+
+it.each(['running', 'ready', 'suspended'])('reports a waiting call that Restate shows as %s', (status) => {
+  const script = scriptFor({ hanging: null, waiting: { handlers: [{ service: 'Cart' }], idleSeconds: 5 } })
+  expect(runWith({ script, preflight: `*--status*${status}*--summary) echo 1 call ;;` }).status).toBe(1)
+})
+
 describe('a script that was written while the calls could not be read', () => {
   const unread = (changes: Partial<Question> = {}) => ({
     preflight: '',

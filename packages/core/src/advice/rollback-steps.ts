@@ -165,7 +165,8 @@ export const callsOfRollback = ({ from, services, failing, hanging, waiting }: R
         ? undefined
         : {
             places: on(from.id, waiting.handlers),
-            statuses: ['running', 'suspended'],
+            // Restate shows a call as ready while it suspends or wakes it.
+            statuses: ['ready', 'running', 'suspended'],
             // A suspension counts as progress, although the call still waits.
             ageSeconds: waiting.idleSeconds,
           },

@@ -43,7 +43,14 @@ export const callsPart = (rollback: Rollback, { print }: ScriptSetting): string 
   const change = (name: string, how: Parameters<typeof changeEach>[0]): string =>
     `${name}() {\n  echo "$1" | ${print(changeEach(how))} > /dev/null 2>&1 || :\n}`
   const anywhere = { ...failing, places: rollback.failing }
-  const places = hanging?.places.flatMap((place) => [place, { ...place, deployment: null }]) ?? []
+  const places = (hanging?.places ?? []).flatMap((place) => {
+    const withoutPin = { ...place, deployment: null }
+    // The list of a handler's waiting calls includes those that hang on the release.
+    const isListed = waiting?.places.some(
+      (one) => one.service === place.service && one.handler === place.handler,
+    )
+    return isListed === true ? [withoutPin] : [place, withoutPin]
+  })
   return [
     part('to_pause', 'toPause'),
     part('to_move', 'toMove'),
@@ -93,6 +100,7 @@ retry "$ids"
 
 # A call can take a step until it is paused, so its journal is read again before the move. If it has, it resumes where it was.
 rounds=0
+empty=0
 while :; do
   now=$(date +%s)
   if [ "\${address%/}" != "$release" ]; then
@@ -110,9 +118,15 @@ while :; do
   sleep 2
   rest=$(left --summary)
   ids=$(held)
-  if [ -z "$rest$ids" ] && [ "$now" -ge "$settled" ]; then break; fi
   rounds=$((rounds + 1))
-  if [ "$rounds" -ge 3 ] && [ "$now" -ge $((settled + ${repairSeconds})) ]; then break; fi
+  if [ -z "$rest$ids" ]; then
+    # A list can miss calls while their status changes, so it must be empty twice.
+    empty=$((empty + 1))
+    if [ "$empty" -ge 2 ] && [ "$now" -ge "$settled" ]; then break; fi
+  else
+    empty=0
+    if [ "$rounds" -ge 3 ] && [ "$now" -ge $((settled + ${repairSeconds})) ]; then break; fi
+  fi
 done`
 }
 

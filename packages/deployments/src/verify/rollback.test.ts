@@ -188,7 +188,7 @@ it.each([
 
 it('lists waiting calls by their age, which a suspension does not renew', async () => {
   const { nextSteps } = await watched([old(300), fresh(60, wait)])
-  expect(nextSteps.at(-1)?.command).toMatch(/--status running,suspended --before \d+s --ids$/)
+  expect(nextSteps.at(-1)?.command).toMatch(/--status ready,running,suspended --before \d+s --ids$/)
 })
 
 it('reports a single call that hangs in another handler than the broken one', async () => {
@@ -196,4 +196,29 @@ it('reports a single call that hangs in another handler than the broken one', as
   const all = [old(300), fresh(30, retry), old(300, view), fresh(1, { ...view, ...hang })]
   const { rollback } = await verified([released({ calls: all })])
   expect(rollback?.hanging?.handlers).toEqual([{ service: 'Cart', handler: 'view' }])
+})
+
+it('lists calls that it has read in the moment before their suspension', async () => {
+  const ready = { ...hang, open: 'unstarted', deployment: 'dp_2' } as const
+  const { rollback } = await verified([released({ calls: [old(300), fresh(30, ready)] })])
+  expect(rollback?.waiting?.handlers).toEqual([{ service: 'Cart', handler: 'add' }])
+})
+
+const inCode = fresh(30, { ...hang, shows: { position: { kind: 'code' } } })
+const inStep = fresh(30, { ...hang, shows: { position: { kind: 'step' } } })
+const asleep = fresh(3, { ...wait, shows: { timerSeconds: 3_600 } })
+
+it.each([
+  ['the SDK reports no waits', true, '1.8.1', 6, [inCode]],
+  ['the server reports no waits', true, '1.6.2', 7, [inCode]],
+  ['both report waits', false, '1.8.1', 7, [inCode]],
+  ['they are in a step', false, '1.8.1', 6, [inStep]],
+  ['healthy calls sleep next to them', false, '1.8.1', 6, [inCode, asleep]],
+])('expects hanging calls to be suspended if %s: %s', async (_, mayWait, version, maxProtocol, own) => {
+  const cluster = released({ calls: [old(300), ...own] })
+    .set(facts.deployments, [first, { ...second, maxProtocol }])
+    .change(facts.adminApi, (api) => ({ ...api, version }))
+  const { rollback } = await verified([cluster])
+  const add = { handlers: [{ service: 'Cart', handler: 'add' }] }
+  expect(rollback).toMatchObject({ hanging: add, waiting: mayWait ? add : null })
 })

@@ -1,5 +1,11 @@
 import { type ActionText, facts, preflight, valueOf } from '@restate-preflight/core'
-import { planRollback, type Rollback, stepsToGoBack, stepsToRepair } from '@restate-preflight/core/helpers'
+import {
+  hasAbility,
+  planRollback,
+  type Rollback,
+  stepsToGoBack,
+  stepsToRepair,
+} from '@restate-preflight/core/helpers'
 import {
   countOf,
   handlerKey,
@@ -39,6 +45,8 @@ export const withRollback = (
   const affected = verdicts.filter(
     (one) => broken.includes(one) || groupsOf(one).some((calls) => one.results.get(calls) === 'late'),
   )
+  const reportsWaits =
+    hasAbility(version ?? null, 'reported-waits') && release.deployment.maxProtocol >= protocolWithWaits
   const rollback = planRollback({
     deployment: deployments.find(({ id }) => id === release.deployment.id) ?? release.deployment,
     deployments,
@@ -50,7 +58,7 @@ export const withRollback = (
     hasMismatch: seen.some(({ code }) => code === 'RT0016'),
     failing,
     hanging: lateHandlers(affected, hangs),
-    waiting: lateHandlers(broken, waits),
+    waiting: lateHandlers(broken, reportsWaits ? waits : mayWait),
   })
   // Calls that hang before their first step have no pin, so only the script reports them.
   const hangsPinned = (calls: CallGroup): boolean =>
@@ -87,6 +95,9 @@ export const withRollback = (
 }
 
 const live = 'The release is live.'
+
+/** The first service protocol in which a running call reports what it waits for. */
+const protocolWithWaits = 7
 
 /** A pipeline that has registered nothing new must not undo an old release for lack of calls. */
 const isRecent = ({
@@ -161,9 +172,9 @@ const groupsOf = ({ trouble, doubt }: HandlerVerdict): readonly CallGroup[] =>
 
 const lateHandlers = (
   broken: readonly HandlerVerdict[],
-  isMeant: (calls: CallGroup) => boolean,
+  isMeant: (calls: CallGroup, verdict: HandlerVerdict) => boolean,
 ): Rollback['hanging'] => {
-  const late = broken.filter((verdict) => groupsOf(verdict).some(isMeant))
+  const late = broken.filter((verdict) => groupsOf(verdict).some((calls) => isMeant(calls, verdict)))
   if (late.length === 0) return null
   const times = late.map(({ lateSeconds, limits }) =>
     Number.isFinite(lateSeconds) ? lateSeconds : limits.seconds,
@@ -174,10 +185,18 @@ const lateHandlers = (
   }
 }
 
-/** Not every server and SDK reports a wait, but the journal shows it. */
-const waits = (calls: CallGroup): boolean =>
-  isOpen(calls) &&
-  (calls.state === 'waiting' || ['timer', 'signal', 'call'].includes(positionOf(calls)?.kind ?? ''))
+/** Not every server and SDK reports a wait, but the journal shows most. While Restate suspends a call, only its pin shows that it has begun. */
+const waits = (calls: CallGroup): boolean => {
+  if (calls.state === 'waiting' || (calls.state === 'unstarted' && calls.deployment !== null)) return true
+  return isOpen(calls) && ['timer', 'signal', 'call'].includes(positionOf(calls)?.kind ?? '')
+}
+
+/**
+ * An awakeable is not in the journal, so without a report its call seems to hang in the code until it is suspended. If healthy calls of the
+ * handler wait too, a list could not tell them apart.
+ */
+const mayWait = (calls: CallGroup, { groups }: HandlerVerdict): boolean =>
+  waits(calls) || (positionOf(calls)?.kind === 'code' && !groups.some(waits))
 
 /** A queue stands for the call that holds its key. */
 const hangs = (calls: CallGroup): boolean =>
