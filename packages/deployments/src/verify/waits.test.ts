@@ -136,7 +136,8 @@ describe('a wait that never ends', () => {
     const asleep = later(1, [0, 1], { ...wait, shows: { timerSeconds: 86_400 } })
     const since = (all: Scene['calls']) =>
       handlerDoubts(released({ ...scene, calls: all }).build()).map(({ hangingSince }) => hangingSince)
-    expect([since(scene.calls), since([...scene.calls, asleep])]).toEqual([[expect.any(String)], [undefined]])
+    // The last call that has stood for a minute began at this time.
+    expect([since(scene.calls), since([...scene.calls, asleep])]).toEqual([[at(8_927)], [undefined]])
   })
 
   // The ages of one group of calls differ by up to 41%.
