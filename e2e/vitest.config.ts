@@ -121,7 +121,10 @@ const depth = files(
 /** It keeps every core busy on purpose, so it runs after all other files. */
 const alone = files('sound-store')
 
-/** It needs the built site, as in `.ci/weekly short`. */
+/**
+ * It needs the built site, as in `.ci/weekly short`. It runs alone, because Chromium aborts its queued requests when another test adds or
+ * removes a network of containers.
+ */
 const site = files('docs-site')
 
 const longest = [...oneNode, ...clusters, ...depth]
@@ -166,7 +169,7 @@ export default defineConfig({
       { extends: true, test: { name: 'clusters', include: clusters } },
       { extends: true, test: { name: 'depth', include: depth } },
       { extends: true, test: { name: 'alone', include: alone, sequence: { groupOrder: 1 } } },
-      { extends: true, test: { name: 'site', include: site } },
+      { extends: true, test: { name: 'site', include: site, sequence: { groupOrder: 2 } } },
     ],
   },
 })
