@@ -35,6 +35,7 @@ command -v hyperfine > /dev/null || debian+=(hyperfine)
 command -v nginx > /dev/null || debian+=(nginx)
 command -v strace > /dev/null || debian+=(strace)
 command -v shellcheck > /dev/null || debian+=(shellcheck)
+command -v zsh > /dev/null || debian+=(zsh)
 command -v iptables > /dev/null || debian+=(iptables)
 { command -v initdb || compgen -G "/usr/lib/postgresql/*/bin/initdb"; } > /dev/null || debian+=(postgresql)
 # For the Kubernetes that runs pods.
