@@ -15,7 +15,9 @@ it(
     await using local = await startCluster({ driver: 'processes', nodes: 1 })
     await local.provision({ partitions: 2 })
     await local.waitUntilServing({ settled: false })
-    await using endpoint = await serveServices(['Cart', 'Mail'].map((name) => service({ name, handlers })))
+    await using endpoint = await serveServices(
+      ['Cart', 'Shop', 'Mail'].map((name) => service({ name, handlers })),
+    )
     const { adminUrl: url } = local.node('n1')
     const developer = developerAt(local.node('n1'))
     const sizes = async () => {
@@ -31,7 +33,8 @@ it(
     await developer.register(endpoint)
     const purged = await developer.send('Cart/run')
     await vi.waitFor(() => developer.admin('PATCH', `/invocations/${purged}/purge`), { timeout: 30_000 })
-    for (const name of ['Cart', 'Mail']) await developer.call(`${name}/run`)
+    // Among several queues of a service, a sample chooses by their random keys. It always takes the only queue.
+    for (const name of ['Cart', 'Shop']) await developer.call(`${name}/run`)
     for (let count = 0; count < 12; count++) await developer.send('Mail/fail')
     await developer.send('Mail/run', { delay: '1h' })
 
