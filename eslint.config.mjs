@@ -247,7 +247,7 @@ export default defineConfig(
       '**/vitest.config.ts',
       'vitest.base.ts',
       'e2e/src/install-cli.ts',
-      'packages/cli/src/commands/*.ts',
+      'packages/cli/src/commands/**/*.ts',
       'plugins/*/src/plugin.ts',
       'docs/.vitepress/**/*.ts',
       'docs/examples/**/*.ts',

@@ -7,7 +7,7 @@ import { checkAll, configuredClusters, inParallel } from '../src/check/all-clust
 import { openRecorder } from '../src/history/recorder.ts'
 import { prepare } from '../src/check/prepare.ts'
 import { showProgress } from '../src/output/progress.ts'
-import { openAll } from '../src/status/open.ts'
+import { openAll } from '../src/commands/status/open.ts'
 import { temporaryFolder } from './folder.ts'
 
 const progress = showProgress({ isTerminal: false, width: 100, color: false })

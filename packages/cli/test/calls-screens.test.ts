@@ -5,7 +5,7 @@ import { recordedSource, showCalls } from '@restate-preflight/engine'
 import type { ClusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { onSameCluster } from '../src/advice/same-cluster.ts'
-import { selectionIn } from '../src/calls/selection-flags.ts'
+import { selectionIn } from '../src/commands/calls/selection-flags.ts'
 import { adminUrl, group, latest, old, scene } from './call-scenes.ts'
 import { judge } from './judge.ts'
 

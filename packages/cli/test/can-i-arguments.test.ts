@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import type { DeploymentFlags } from '../src/can-i/deployment-flags.ts'
-import { deploymentQuestion } from '../src/can-i/deployment-question.ts'
-import { subjectOf } from '../src/can-i/subject.ts'
+import type { DeploymentFlags } from '../src/flags/deployment-flags.ts'
+import { deploymentQuestion } from '../src/commands/can-i/deployment-question.ts'
+import { subjectOf } from '../src/commands/can-i/subject.ts'
 
 const questionIn = (line: string, flags: DeploymentFlags = {}, adminUrl: string | null = null) =>
   deploymentQuestion(subjectOf(line.split(' '), flags, false), flags, adminUrl)

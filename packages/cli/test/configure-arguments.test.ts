@@ -1,7 +1,7 @@
 import { type Settings, settingTable } from '@restate-preflight/config'
 import { describe, expect, it } from 'vitest'
-import { namesNodes } from '../src/can-i/answer-about-configuration.ts'
-import { subjectOf } from '../src/can-i/subject.ts'
+import { namesNodes } from '../src/commands/can-i/answer-about-configuration.ts'
+import { subjectOf } from '../src/commands/can-i/subject.ts'
 
 describe('the arguments of can-i configure', () => {
   const settingsWith = (addresses: string, more: Partial<Settings> = {}) =>

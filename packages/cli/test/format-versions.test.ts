@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { loadWaiverEditing } from '@restate-preflight/config'
 import { afterAll, describe, expect, it } from 'vitest'
-import { openState, saveState } from '../src/plan/state-file.ts'
+import { openState, saveState } from '../src/commands/plan/state-file.ts'
 
 const release = (path: string): string =>
   fileURLToPath(new URL(`../../../e2e/fixtures/releases/${path}`, import.meta.url))

@@ -3,7 +3,7 @@ import { gateAgain, type GatePolicy, type Report, type Waiver } from '@restate-p
 import { minuteOf, parseRecording } from '@restate-preflight/core/host'
 import { pretty } from '@restate-preflight/reporters'
 import { describe, expect, it } from 'vitest'
-import { ruleLines } from '../src/gate/rule-lines.ts'
+import { ruleLines } from '../src/commands/gate/rule-lines.ts'
 import { policyWords } from '../src/settings/policy-words.ts'
 import { judge } from './judge.ts'
 

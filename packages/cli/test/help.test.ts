@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { subjectOf } from '../src/can-i/subject.ts'
+import { subjectOf } from '../src/commands/can-i/subject.ts'
 import { questionIn, questions } from '../src/help/questions.ts'
 import { commandGroups } from '../src/help/tasks.ts'
 import { commandNames } from '../src/running/command-names.ts'

@@ -3,7 +3,7 @@ import { facts, type Snapshot } from '@restate-preflight/core'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { simulate, type Step } from '@restate-preflight/testkit/simulation'
 import { expect, it } from 'vitest'
-import { getReportOf, listedFacts, listReportOf } from '../src/metadata/in-snapshot.ts'
+import { getReportOf, listedFacts, listReportOf } from '../src/commands/metadata/in-snapshot.ts'
 
 const snapshotAfter = async (...steps: readonly Step[]): Promise<Snapshot> => {
   await using simulated = await simulate({ partitions: 1 })

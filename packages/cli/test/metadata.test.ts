@@ -9,21 +9,21 @@ import {
 import { openCluster, parseAddresses } from '@restate-preflight/cluster'
 import { simulate } from '@restate-preflight/testkit/simulation'
 import { describe, expect, it } from 'vitest'
-import type { PlaceContents } from '../src/metadata/contents.ts'
-import { diffExitCode, diffReport } from '../src/metadata/diff.ts'
-import { dumpLines } from '../src/metadata/dump.ts'
-import { getExitCode } from '../src/metadata/get.ts'
-import { operandOf, readOperand } from '../src/metadata/operands.ts'
-import { versionsReport } from '../src/metadata/versions.ts'
-import { differenceChanges } from '../src/metadata/watch-difference.ts'
-import { versionChanges } from '../src/metadata/watch-versions.ts'
+import type { PlaceContents } from '../src/commands/metadata/contents.ts'
+import { diffExitCode, diffReport } from '../src/commands/metadata/diff.ts'
+import { dumpLines } from '../src/commands/metadata/dump.ts'
+import { getExitCode } from '../src/commands/metadata/get.ts'
+import { operandOf, readOperand } from '../src/commands/metadata/operands.ts'
+import { versionsReport } from '../src/commands/metadata/versions.ts'
+import { differenceChanges } from '../src/commands/metadata/watch-difference.ts'
+import { versionChanges } from '../src/commands/metadata/watch-versions.ts'
 import {
   contentChanges,
   watch,
   watchedContents,
   watchLine,
   type WatchedChange,
-} from '../src/metadata/watch.ts'
+} from '../src/commands/metadata/watch.ts'
 
 const content = (version: number, value: string): MetadataContent => ({
   version,

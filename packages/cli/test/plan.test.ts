@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
-import { continuation, fill, refuseWithoutNode } from '../src/plan/run-plan.ts'
-import { openState, removeState, saveState } from '../src/plan/state-file.ts'
+import { continuation, fill, refuseWithoutNode } from '../src/commands/plan/run-plan.ts'
+import { openState, removeState, saveState } from '../src/commands/plan/state-file.ts'
 
 const node = { id: 'N2', name: 'n1', address: 'http://10.0.0.1:5122' }
 

@@ -4,10 +4,10 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { builtinPlugins } from '../src/plugins/builtin-plugins.ts'
-import { installCommands, newPlugin, type WrittenPlugin } from '../src/new-plugin/new-plugin.ts'
-import { pluginNames } from '../src/new-plugin/names.ts'
-import { filesOf, templateNames } from '../src/new-plugin/template.ts'
-import { writeFiles } from '../src/new-plugin/write-files.ts'
+import { installCommands, newPlugin, type WrittenPlugin } from '../src/commands/new-plugin/new-plugin.ts'
+import { pluginNames } from '../src/commands/new-plugin/names.ts'
+import { filesOf, templateNames } from '../src/commands/new-plugin/template.ts'
+import { writeFiles } from '../src/commands/new-plugin/write-files.ts'
 import { temporaryFolder } from './folder.ts'
 
 const example = fileURLToPath(new URL('../../../docs/examples/a-plugin-of-your-own', import.meta.url))
@@ -153,7 +153,7 @@ describe('plugin new', () => {
 
   it('keeps files that another process creates meanwhile', async () => {
     await using folder = await workshop()
-    const { writeFiles } = await import('../src/new-plugin/write-files.ts')
+    const { writeFiles } = await import('../src/commands/new-plugin/write-files.ts')
     mkdirSync(folder.file('present'))
     const files = filesOf(folder.template, templateNames)
     const meanwhile = Object.assign(new Map(files), {

@@ -14,7 +14,7 @@ import { commandLines, errorCatalogue, toAction } from '@restate-preflight/core/
 import { openCalls } from '@restate-preflight/testkit'
 import { afterAll, expect, it } from 'vitest'
 import { completeSteps } from '../src/advice/same-cluster.ts'
-import { selectionFlags, selectionIn } from '../src/calls/selection-flags.ts'
+import { selectionFlags, selectionIn } from '../src/commands/calls/selection-flags.ts'
 import { tokenVariables } from '../src/connect/admin-token.ts'
 import { builtinPlugins } from '../src/plugins/builtin-plugins.ts'
 

@@ -2,7 +2,7 @@ import { loadConfig, resolveSettings } from '@restate-preflight/config'
 import { preflight } from '@restate-preflight/core'
 import type { StatusReport } from '@restate-preflight/engine'
 import { expect, it } from 'vitest'
-import { completerOf } from '../src/serve/schedule.ts'
+import { completerOf } from '../src/commands/serve/schedule.ts'
 
 it('gives the advice of serve the Admin API of the cluster and the file with its token', async () => {
   const settings = resolveSettings({

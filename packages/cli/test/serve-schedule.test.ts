@@ -3,7 +3,7 @@ import type { Finding } from '@restate-preflight/core'
 import { historyAt } from '@restate-preflight/history'
 import { expect, it } from 'vitest'
 import { prepare } from '../src/check/prepare.ts'
-import { scheduleOf } from '../src/serve/schedule.ts'
+import { scheduleOf } from '../src/commands/serve/schedule.ts'
 import { temporaryFolder } from './folder.ts'
 
 it.for([

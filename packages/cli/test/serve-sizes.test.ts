@@ -4,7 +4,7 @@ import { simulate } from '@restate-preflight/testkit/simulation'
 import { expect, it } from 'vitest'
 import { prepare } from '../src/check/prepare.ts'
 import { recordedTrend } from '../src/history/open-recorded.ts'
-import { scheduleOf } from '../src/serve/schedule.ts'
+import { scheduleOf } from '../src/commands/serve/schedule.ts'
 import { temporaryFolder } from './folder.ts'
 
 const loaded = { config: {}, file: null, directory: '/', origin: 'none', source: null } as const

@@ -10,7 +10,7 @@ import {
   systemClock,
 } from '@restate-preflight/engine'
 import type { SimulatedCluster } from '@restate-preflight/testkit/simulation'
-import { withoutFacts } from '../src/capture/bound.ts'
+import { withoutFacts } from '../src/commands/capture/bound.ts'
 import { builtinPlugins } from '../src/plugins/builtin-plugins.ts'
 import { checksAfter } from './judge.ts'
 

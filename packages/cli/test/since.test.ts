@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { parseSince } from '../src/verify/since.ts'
+import { parseSince } from '../src/flags/since.ts'
 
 const nowMs = Date.UTC(2026, 0, 31, 14, 40)
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { readsScript } from '../src/verify/smoke-command.ts'
+import { readsScript } from '../src/commands/verify/smoke-command.ts'
 
 it.each([
   ['sh', true],

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { watch } from '../src/metadata/watch.ts'
+import { watch } from '../src/commands/metadata/watch.ts'
 import {
   isStdoutLost,
   keepStreamErrors,

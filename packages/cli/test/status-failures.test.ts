@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { loadConfig, resolveSettings } from '@restate-preflight/config'
 import { describe, expect, it, vi } from 'vitest'
-import { prepareStatus } from '../src/status/checks.ts'
+import { prepareStatus } from '../src/commands/status/checks.ts'
 import { temporaryFolder } from './folder.ts'
 import { judge, statusOf } from './judge.ts'
 import { recordingOf, scenarios } from './scenarios.ts'

@@ -1,8 +1,8 @@
 import type { ClusterState, NodeState } from '@restate-preflight/core'
 import type { AllClustersStatus, StatusReport } from '@restate-preflight/engine'
 import { describe, expect, it } from 'vitest'
-import { statusChanges } from '../src/status/changes.ts'
-import { frameOf, openScreen } from '../src/status/screen.ts'
+import { statusChanges } from '../src/commands/status/changes.ts'
+import { frameOf, openScreen } from '../src/commands/status/screen.ts'
 
 const report = (state: ClusterState, n2: NodeState, problem: string | null = null) =>
   ({

@@ -1,9 +1,9 @@
 import type { Finding } from '@restate-preflight/core'
 import type { Report, Waiver, WaiverReport } from '@restate-preflight/engine'
 import { describe, expect, it } from 'vitest'
-import { waiverExpiryOf } from '../src/waivers/expiry.ts'
-import { fieldsOf, findingOf, notesOn } from '../src/waivers/finding-of.ts'
-import { listedWaivers } from '../src/waivers/listed-waivers.ts'
+import { waiverExpiryOf } from '../src/commands/waivers/expiry.ts'
+import { fieldsOf, findingOf, notesOn } from '../src/commands/waivers/finding-of.ts'
+import { listedWaivers } from '../src/commands/waivers/listed-waivers.ts'
 
 const { waiversPretty } = await import('@restate-preflight/reporters')
 

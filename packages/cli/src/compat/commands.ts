@@ -9,7 +9,7 @@ import { acceptanceFlags, configFlags, outputFlags } from '../flags/flags.ts'
 import { parseOutputs, writeOutput, writeReport } from '../output/outputs.ts'
 import { readReport, readSourceText } from '../connect/source.ts'
 import { standardStreams } from '../output/streams.ts'
-import { waiverFileOf } from '../waivers/waiver-file.ts'
+import { waiverFileOf } from '../settings/waiver-file.ts'
 import { type Baseline, baselineOf, parseBaseline } from './baseline.ts'
 
 class BaselineWrite extends PreflightCommand {

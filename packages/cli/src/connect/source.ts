@@ -87,7 +87,7 @@ export const readRecording = async (file: string): Promise<Recording> =>
 export const recordingIn = async (text: string, file: string): Promise<Recording> => {
   const recording = parseRecording(text, file)
   if (!('integrity' in recording) && recording.capture === undefined) return withFormerServices(recording)
-  const { unsealed } = await import('../capture/integrity.ts')
+  const { unsealed } = await import('../saved/integrity.ts')
   return withFormerServices(completeCapture(unsealed(recording, file)))
 }
 

@@ -1,10 +1,9 @@
-import { registerFlags, removalFlags } from '../can-i/deployment-flags.ts'
-import type { Subject } from '../can-i/subject.ts'
-import { configureFlags } from '../can-i/configure-flags.ts'
+import { registerFlags, removalFlags } from '../flags/deployment-flags.ts'
+import { configureFlags } from '../flags/configure-flags.ts'
 
 /** The help for a question of `can-i`. */
 export interface QuestionHelp {
-  readonly name: Subject['step']
+  readonly name: string
   readonly operands: string
   readonly summary: string
   /** The flags that not every question takes. */

@@ -1,0 +1,103 @@
+import {
+  type LoadedConfig,
+  schedulesOf,
+  type ServeFlags,
+  serveSettings,
+  type SettingFlags,
+  type Settings,
+} from '@restate-preflight/config'
+import { withoutCredentials } from '@restate-preflight/core/host'
+import type { History } from '@restate-preflight/history'
+import type { WatchedCluster, Schedule, Setup } from '@restate-preflight/server'
+import { facts } from '@restate-preflight/core'
+import type { Judging } from '../../check/judging.ts'
+import { prepare, type Prepared, waiversOf } from '../../check/prepare.ts'
+import { checkPage } from '../../help/check-page.ts'
+import { completerOf, scheduleOf } from './schedule.ts'
+import { addressInKubernetes } from '../../connect/gateway.ts'
+
+export interface SetupInput {
+  readonly loaded: LoadedConfig
+  readonly flags: ServeFlags & SettingFlags & { readonly environment?: string | undefined }
+  /** Whether the command line selects a profile or checks. */
+  readonly hasSelection: boolean
+  /** The settings of a cluster. Without a profile, with what the command line selects. */
+  readonly settingsOf: (cluster: string | undefined, profile?: string) => Settings
+  /** The flags and arguments that can change the result of a check. */
+  readonly selection: object
+  readonly history: History
+  readonly now: () => number
+  readonly tool: Omit<Judging['tool'], 'plugins'>
+}
+
+/**
+ * The clusters and schedules of a configuration.
+ * @throws PreflightError if its settings, plugins or waivers are invalid.
+ */
+export const setupOf = async (input: SetupInput): Promise<Setup> => {
+  const { loaded, flags, settingsOf, selection, history, now, tool } = input
+  const settings = serveSettings(loaded, flags, process.env)
+  const names = Object.keys(loaded.config.clusters ?? {})
+  const isOne =
+    flags.cluster !== undefined ||
+    flags.address !== undefined ||
+    flags.namespace !== undefined ||
+    flags['admin-url'] !== undefined ||
+    flags.environment !== undefined ||
+    names.length === 0
+  // Only the connection differs between the clusters.
+  const plans = new Map<string, Prepared>()
+  const preparedFor = async (own: Settings): Promise<Prepared> => {
+    const known = plans.get(own.profile)
+    if (known !== undefined) return known
+    // The member reads include the metrics, but the other checks of metrics would change the result of /health.
+    const affordable = ['health/snapshots-recent']
+    const prepared = await prepare(loaded, own, { read: [facts.memberReads], affordable })
+    // Later errors in this file only affect single checks.
+    await waiversOf(loaded, own, prepared.plugins)
+    plans.set(own.profile, prepared)
+    return prepared
+  }
+  const watchedClusterOf = async (cluster: string | undefined): Promise<WatchedCluster> => {
+    const common = settingsOf(cluster)
+    const configured =
+      input.hasSelection || flags.interval !== undefined
+        ? []
+        : await schedulesOf(loaded.config, common.cluster)
+    const [first = { settings: common, intervalMs: settings.intervalMs }, ...others] = configured.map(
+      ({ profile, ...rhythm }) => ({ settings: settingsOf(cluster, profile), ...rhythm }),
+    )
+    const scheduled = async (one: typeof first, readsTrimPoints: boolean) =>
+      scheduleOf({
+        ...one,
+        prepared: await preparedFor(one.settings),
+        readsTrimPoints,
+        loaded,
+        selection,
+        history,
+        now,
+        tool,
+      })
+    const schedules: [Schedule, ...Schedule[]] = [
+      await scheduled(first, ![first, ...others].some((one) => one.settings.costly)),
+    ]
+    for (const other of others) schedules.push(await scheduled(other, false))
+    return {
+      name: common.cluster ?? 'default',
+      key: common.cluster ?? (await keyOf(common)),
+      label: loaded.config.clusters?.[common.cluster ?? '']?.label ?? null,
+      schedules,
+      complete: completerOf(common),
+    }
+  }
+  const clusters: WatchedCluster[] = []
+  for (const name of isOne ? [flags.cluster] : names) clusters.push(await watchedClusterOf(name))
+  const plugins = [...plans.values()].flatMap((plan) => plan.plugins)
+  return { clusters, settings, explain: (check) => checkPage(plugins, check) }
+}
+
+/** Identifies a cluster that has no name. */
+const keyOf = async (settings: Settings): Promise<string> =>
+  settings.usesKubernetes
+    ? addressInKubernetes(settings)
+    : settings.addresses.map(withoutCredentials).join() || withoutCredentials(settings.adminUrl ?? '')

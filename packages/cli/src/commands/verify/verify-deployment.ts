@@ -1,0 +1,66 @@
+import { parseDeploymentAddress } from '@restate-preflight/cluster/deployments'
+import { PreflightError } from '@restate-preflight/core'
+import { elapsed } from '@restate-preflight/core/host'
+import { verify, type VerifyInput, type VerifyReport } from '@restate-preflight/deployments'
+import { systemClock } from '@restate-preflight/engine'
+import { printable } from '@restate-preflight/reporters/formats'
+import type { CommandRun } from '../../running/command-run.ts'
+import { type Operands, resolveOperands, smokeTestOf } from './smoke-command.ts'
+
+/**
+ * Watches the deployment with this ID, address or service, or else the newest, and shows the progress.
+ * @throws PreflightError RP1018, RP1050 or RP1052.
+ */
+export const verifyDeployment = async (
+  run: CommandRun,
+  operands: Operands,
+  input: Pick<VerifyInput, 'tool' | 'forMs' | 'since' | 'waitMs' | 'overlapMs'>,
+  minCallsOf: (hasSmokeTest: boolean) => number,
+): Promise<VerifyReport> => {
+  const named = deploymentIn(operands.name)
+  await using source = await run.open()
+  const common = { tool: input.tool, source, signal: run.signal, clock: systemClock }
+  const { name, command, note } = await resolveOperands(
+    operands,
+    (word) =>
+      verify({ ...common, deployment: word, forMs: 0, minCalls: 1 }).then(
+        () => true,
+        (error: unknown) => !(error instanceof PreflightError && error.code === 'RP1052'),
+      ),
+    input.waitMs !== undefined,
+  )
+  if (note !== undefined) {
+    run.progress.done()
+    process.stderr.write(`${printable(note)}\n`)
+  }
+  return await verify({
+    ...input,
+    ...common,
+    deployment: named ?? deploymentIn(name),
+    minCalls: minCallsOf(command.length > 0),
+    smokeTest: smokeTestOf(command, run.progress),
+    onProgress: progressOf(run),
+  })
+}
+
+const deploymentIn = (name: string | undefined): string | null =>
+  name === undefined || /^[\w.-]+$/.test(name) ? (name ?? null) : parseDeploymentAddress(name).shown
+
+const logEveryMs = 10_000
+
+/** In a log, which has no status line, it prints a line now and then, if the reason has changed. */
+const progressOf = ({ streams, progress }: CommandRun): VerifyInput['onProgress'] => {
+  let [nextMs, last, hasHinted] = [0, '', false]
+  return ({ because, leftMs, hint }) => {
+    if (hint !== undefined && !hasHinted) {
+      hasHinted = true
+      progress.done()
+      process.stderr.write(`${hint}\n`)
+    }
+    if (streams.stderr.isTerminal) return progress.blocked(because, leftMs)
+    if (performance.now() < nextMs || because === last) return
+    last = because
+    nextMs = performance.now() + logEveryMs
+    process.stderr.write(`Waiting up to ${elapsed(leftMs)}, because ${printable(because)}.\n`)
+  }
+}

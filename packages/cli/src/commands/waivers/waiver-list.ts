@@ -1,0 +1,39 @@
+import * as Flags from '@oclif/core/flags'
+import { loadWaiverEditing } from '@restate-preflight/config'
+import { PreflightCommand } from '../../running/base-command.ts'
+import { acceptanceFlags, configFlags, outputFlags } from '../../flags/flags.ts'
+import { parseOutputs, writeReport } from '../../output/outputs.ts'
+import { readReport } from '../../connect/source.ts'
+import { standardStreams } from '../../output/streams.ts'
+import { listedWaivers } from './listed-waivers.ts'
+import { waiverFileOf } from '../../settings/waiver-file.ts'
+
+export default class WaiverList extends PreflightCommand {
+  static override summary = 'List waivers and their state.'
+  static override examples = ['<%= config.bin %> waiver list']
+  static override description = `A waiver is active, expiring (within 7 days) or expired. With the JSON report of a check that used these waivers, the list also shows which waivers are unused, outgrown (the finding got worse) or could not be evaluated.`
+  static override flags = {
+    config: configFlags.config,
+    waivers: acceptanceFlags.waivers,
+    from: Flags.string({ description: 'show their state in this JSON report', helpValue: 'REPORT' }),
+    output: outputFlags.output,
+    'no-color': outputFlags['no-color'],
+  }
+
+  override async run(): Promise<void> {
+    const { flags } = await this.parse(WaiverList)
+    const loaded = await this.readConfig(flags)
+    const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
+    const file = waiverFileOf(loaded, this.settingsFrom(loaded, flags))
+    const { readWaivers } = await loadWaiverEditing()
+    const now = new Date()
+    const { waivers } = readWaivers(file.text, file.label, {
+      checkIds: null,
+      nowMs: now.getTime(),
+    })
+    const report = flags.from === undefined ? null : await readReport(flags.from)
+    const listed = listedWaivers({ file: file.label, waivers }, report, now.toISOString())
+    const { waiversPretty } = await import('@restate-preflight/reporters')
+    writeReport(outputs, standardStreams(flags['no-color']).stdout, listed, waiversPretty)
+  }
+}
