@@ -5,6 +5,7 @@ import {
   facts,
   restatectl,
   type Snapshot,
+  valuesOf,
 } from '@restate-preflight/core'
 import { type ClusterBuilder, clusterBuilder, testTime } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
@@ -51,23 +52,34 @@ const every = (seconds: number, first: number) =>
   Array.from({ length: 50 }, (_, index) => first + index * seconds)
 
 /** A cluster whose nodes have restarted 200 times over the years. */
-const clusterAt = (second: number, starts: Starts, hasJoined: boolean): ClusterBuilder =>
+const clusterAt = (second: number, starts: Starts, hasJoined: boolean, nodes = 3): ClusterBuilder =>
   Object.entries(starts).reduce((builder, [node, times]) => {
     if (times.some((time) => second < time && second >= time - 2)) return builder.down(node)
     const past = times.filter((time) => time <= second)
     const nodeId = hasJoined ? { id: Number(node.slice(1)), generation: 200 + past.length } : null
     const ageSeconds = Math.floor(second - (past.at(-1) ?? -86_400))
     return builder.change(facts.ident, (ident) => ({ ...ident, nodeId, ageSeconds }), node)
-  }, clusterBuilder())
+  }, clusterBuilder({ nodes }))
 
-const run = async (starts: Starts, hasJoined = true, checks = [alive, noLoop, steady]) => {
+/** While the only node is down, a snapshot has no nodes. */
+const onlyNodeAt = (second: number, starts: Starts): Snapshot => {
+  const snapshot = clusterAt(second, starts, true, 1).build()
+  return valuesOf(snapshot, facts.ident).size > 0 ? snapshot : { ...snapshot, nodes: [] }
+}
+
+const run = async (
+  starts: Starts,
+  hasJoined = true,
+  checks = [alive, noLoop, steady],
+  snapshotAt = (second: number) => clusterAt(second, starts, hasJoined).build(),
+) => {
   const { clock } = testClock()
   const seconds = () => (clock.now() - Date.parse(testTime)) / 1_000
   const { report, recording } = await runChecks({
     source: {
       live: true,
       collect: async () => {
-        const text = JSON.stringify(clusterAt(seconds(), starts, hasJoined).build())
+        const text = JSON.stringify(snapshotAt(seconds()))
         return JSON.parse(text.replaceAll(testTime, new Date(clock.now()).toISOString())) as Snapshot
       },
     },
@@ -114,6 +126,25 @@ describe('a node that restarts in a loop', () => {
   it('is saved with the snapshot', async () => {
     const { recording } = await run({ N2: every(8, -1) })
     expect(Object.keys(recording.facts[facts.restarts.id] ?? {})).toEqual(['N2'])
+  })
+})
+
+describe('the only node', () => {
+  const runAlone = (N1: readonly number[], untilSecond = Infinity) =>
+    run({}, true, [noLoop], (second) => onlyNodeAt(Math.min(second, untilSecond), { N1 }))
+
+  it('is found in a loop', async () => {
+    expect((await runAlone(every(17, -3))).causes).toEqual(['n1 (N1) restarts'])
+  })
+
+  it('passes after one more restart', async () => {
+    expect((await runAlone([-3, 8])).report.gate.exitCode).toBe(0)
+  })
+
+  it('is awaited for ten seconds if it stays down', async () => {
+    const { causes, seconds } = await runAlone([-3, 8], 7)
+    expect(causes).toEqual([])
+    expect(seconds).toBeLessThan(20)
   })
 })
 

@@ -4,7 +4,15 @@
  * @packageDocumentation
  */
 
-import { type Fact, factOf, facts, nodeNames, type Snapshot, valueOf } from '@restate-preflight/core'
+import {
+  type Fact,
+  factOf,
+  facts,
+  type NodeEntry,
+  nodeNames,
+  type Snapshot,
+  valueOf,
+} from '@restate-preflight/core'
 import { isDown, loopRestarts, type Restarts, withFacts } from '@restate-preflight/core/host'
 
 /** What the reads of the last two minutes have shown of each node. By address, because a node has no ID while the whole cluster is down. */
@@ -37,7 +45,7 @@ export const glimpsesAfter = (before: Glimpses = new Map(), snapshot: Snapshot):
   // Each start of a node changes nodes_config.
   const changedSecondsAgo = (atMs - Date.parse(configuration?.modifiedAt ?? '')) / 1_000
   const after = new Map(before)
-  for (const { key, id, address } of snapshot.nodes) {
+  for (const { key, id, address } of nodesIn(snapshot, before)) {
     const fact = factOf(snapshot, facts.ident, key)
     const ident = fact.status === 'collected' ? fact.value : undefined
     const stored = id === null ? undefined : registered.get(id)
@@ -50,7 +58,7 @@ export const glimpsesAfter = (before: Glimpses = new Map(), snapshot: Snapshot):
       atMs,
       generation,
       ageSeconds: ident?.ageSeconds ?? null,
-      isDown: isDown(fact),
+      isDown: snapshot.nodes.length === 0 || isDown(fact),
       isYoungAgain,
     }
     after.set(address, [...earlier, glimpse])
@@ -77,11 +85,18 @@ export const showsLoop = (glimpses: Glimpses): boolean =>
   [...glimpses.values()].some((own) => restartsIn(own) >= loopRestarts)
 
 /** What a run waits for to tell a loop from a single restart: the nodes that have just started, and have started often or stopped since. */
-export const awaitedRestarts = (glimpses: Glimpses, { nodes }: Snapshot): readonly string[] => {
+export const awaitedRestarts = (glimpses: Glimpses, snapshot: Snapshot): readonly string[] => {
   if (showsLoop(glimpses)) return []
-  const inDoubt = nodes.filter(({ address }) => isInDoubt(glimpses.get(address) ?? []))
-  return inDoubt.map(({ key }) => `${nodeNames(nodes)(key)} to keep running`)
+  const inDoubt = nodesIn(snapshot, glimpses).filter(({ address }) => isInDoubt(glimpses.get(address) ?? []))
+  return inDoubt.map(({ key }) => `${nodeNames(snapshot.nodes)(key)} to keep running`)
 }
+
+/** While no node answers, a snapshot lists none, so those of the earlier reads are used. */
+const nodesIn = (
+  { nodes }: Snapshot,
+  glimpses: Glimpses,
+): readonly Pick<NodeEntry, 'key' | 'id' | 'address'>[] =>
+  nodes.length > 0 ? nodes : [...glimpses.keys()].map((address) => ({ key: address, id: null, address }))
 
 const isInDoubt = (own: readonly Glimpse[]): boolean => {
   const [first, last] = [own.findIndex(({ isYoungAgain }) => isYoungAgain), own.at(-1)]
