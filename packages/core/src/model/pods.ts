@@ -62,6 +62,8 @@ export interface PodView {
     readonly exitCode: number
     readonly at: Instant | null
   } | null
+  /** The memory limit of the container of Restate; missing if it has none. */
+  readonly memoryLimitBytes?: number
   /** The Kubernetes node; null until the pod is scheduled. */
   readonly kubeNode: string | null
   /** The label `topology.kubernetes.io/zone` of the pod or of its Kubernetes node; null if there is none. */

@@ -13,6 +13,19 @@ const conditions = (ready: string, reason?: string) => [
 ]
 
 describe('stateOf', () => {
+  it.each([
+    [{ memory: '1Gi' }, 1_073_741_824],
+    [{ memory: '500M' }, 500_000_000],
+    [{ memory: '129e6' }, 129_000_000],
+    [{ memory: '1288490188800m' }, 1_288_490_189],
+    [{ cpu: '1' }, undefined],
+  ])('reads the memory limit of Restate in %o', (limits, bytes) => {
+    const sidecar = { name: 'proxy', resources: { limits: { memory: '64Mi' } } }
+    const restate = { name: 'restate', ports: [{ containerPort: 5122 }], resources: { limits } }
+    const pod = restatePodOf({ spec: { containers: [sidecar, restate] }, status: running })
+    expect(pod && stateOf(pod).memoryLimitBytes).toBe(bytes)
+  })
+
   it.each<[string, V1PodStatus, string | null]>([
     [
       'Pending',

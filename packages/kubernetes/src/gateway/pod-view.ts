@@ -1,4 +1,5 @@
 import type { V1ContainerStatus, V1Pod } from '@kubernetes/client-node'
+import { parseByteSize } from '@restate-preflight/core/helpers'
 import type { PodView } from '@restate-preflight/core/model'
 import type { RestatePod } from '../restate-pods.ts'
 
@@ -10,6 +11,7 @@ export const stateOf = (pod: RestatePod): PodState => {
   const container = pod.object.status?.containerStatuses?.find(({ name }) => name === pod.container)
   const ended = container?.state?.terminated ?? container?.lastState?.terminated
   const { reason, message } = statusOf(pod, container)
+  const memoryLimitBytes = memoryLimitOf(pod)
   return {
     name: pod.name,
     status: reason,
@@ -23,6 +25,7 @@ export const stateOf = (pod: RestatePod): PodState => {
             exitCode: ended.exitCode,
             at: ended.finishedAt == null ? null : new Date(ended.finishedAt).toISOString(),
           },
+    ...(memoryLimitBytes !== null && { memoryLimitBytes }),
     kubeNode: pod.kubeNode,
   }
 }
@@ -36,6 +39,14 @@ export const missingPod = (name: string): PodState => ({
   lastExit: null,
   kubeNode: null,
 })
+
+const memoryLimitOf = ({ object: { spec }, container }: RestatePod): number | null => {
+  const own = spec?.containers.find(({ name }) => name === container)?.resources
+  const quantity = own?.limits?.['memory'] ?? spec?.resources?.limits?.['memory'] ?? ''
+  // Kubernetes stores a limit such as 1.2Gi in thousandths of a byte.
+  if (quantity.endsWith('m')) return parseByteSize(Math.ceil(Number(quantity.slice(0, -1)) / 1_000))
+  return parseByteSize(quantity) ?? parseByteSize(Number(quantity))
+}
 
 const maxMessageLength = 300
 

@@ -1,6 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
+import { withPods } from '../../../test/pods.ts'
 import { databaseMemoryFits } from './database-memory-fits.ts'
 
 /** N2 has these settings, as Restate reports them. */
@@ -20,12 +21,21 @@ const gibibyte = 2 ** 30
 checkTester(databaseMemoryFits, {
   passes: [
     {
+      name: 'databases that use half of the memory of their pod',
+      snapshot: withPods(withMemory('2.0 GiB'), Array(3).fill({ memoryLimitBytes: 4 * gibibyte })),
+    },
+    {
       name: 'databases that use half of the memory',
       snapshot: withMemory('2.0 GiB', '4.0 GiB'),
       options: { limitBytes: 4 * gibibyte },
     },
   ],
   finds: [
+    {
+      name: 'the default budget in a small pod',
+      snapshot: withPods(withMemory('2.0 GiB'), [{}, { memoryLimitBytes: gibibyte }, {}]),
+      findings: [{ message: 'too-large', severity: 'medium', targets: ['N2'] }],
+    },
     {
       name: 'databases that may use more memory than the process, next to nodes without a known limit',
       snapshot: withMemory('2.0 GiB', '512.0 MiB'),

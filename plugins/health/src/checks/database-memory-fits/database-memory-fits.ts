@@ -7,8 +7,8 @@ export const databaseMemoryFits = defineCheck({
   should: 'the databases of a node cannot use up the memory of its process',
   tags: ['nodes', 'settings'],
   per: 'node',
-  facts: { ident: facts.ident, settings: facts.settings },
-  absence: { reported: ['ident'] },
+  facts: { ident: facts.ident, settings: facts.settings, pods: facts.pods },
+  absence: { reported: ['ident'], spared: ['pods'] },
   // Older versions do not report their settings.
   applies: { restate: versionsWith('settings-table') },
   settleMs: 0,
@@ -42,14 +42,18 @@ export const databaseMemoryFits = defineCheck({
     const node = target.id
     answeredValue(look('ident'), node, context)
     const { settings } = facts
-    const limit = parseByteSize(settings['process-total-memory-size'] ?? '') ?? options.limitBytes
+    const declared = parseByteSize(settings['process-total-memory-size'] ?? '') ?? options.limitBytes
+    const pods = look('pods')
+    const pod = pods.status === 'collected' ? pods.value.pods.find((one) => one.node === node) : undefined
+    const limit = declared > 0 ? declared : (pod?.memoryLimitBytes ?? 0)
     if (limit === 0) return notApplicable('the memory limit of the node is unknown')
     const budget = parseByteSize(settings['rocksdb-total-memory-size'] ?? '')
     if (budget === null) return unknown(`${nameOf(node)} does not report \`rocksdb-total-memory-size\``)
     const share = budget / limit
     if (share <= riskyShare) return
     const budgets = `${nameOf(node)} may use ${bytesText(budget)} for databases, and ${bytesText(limit)} in total`
-    report('too-large', { node, budgets }, { severity: share > 1 ? 'high' : 'medium' })
+    // Small pods can run for a long time with the default budget, so their limit only fails an audit.
+    report('too-large', { node, budgets }, { severity: share > 1 && declared > 0 ? 'high' : 'medium' })
   },
 })
 
