@@ -176,7 +176,19 @@ describe('can-i remove', () => {
     expect(remove(change(clusterBuilder({ nodes: 4 })), [4])).toMatchObject({
       answer: 'no',
       because: `the other nodes are too few for the replication of ${subsystem} ({node: 4})`,
-      nextSteps: [{ text: 'Add another node first.' }],
+      nextSteps: [
+        { text: 'Add another node first.' },
+        {
+          command: `restatectl config set ${subsystem === 'logs' ? '--log-replication 2' : '--partition-replication 3'}`,
+        },
+      ],
+    })
+  })
+
+  it('offers one copy for the last node, and names its cost', () => {
+    expect(remove(clusterBuilder(), [2, 3]).nextSteps[1]).toMatchObject({
+      text: expect.stringContaining('can lose data'),
+      command: 'restatectl config set --log-replication 1 --partition-replication 1',
     })
   })
 

@@ -23,7 +23,11 @@ import {
   toAction,
   withoutDanger,
 } from '@restate-preflight/core/host'
-import { formatReplication } from '@restate-preflight/core/model'
+import {
+  formatReplication,
+  type RegisteredNode,
+  type ReplicationProperty,
+} from '@restate-preflight/core/model'
 import { remainsOn } from '@restate-preflight/engine/parts'
 import { type Judged, noDetails, sameQuestion } from './question.ts'
 import type { Modelled } from './situation.ts'
@@ -35,13 +39,14 @@ export const noNodeLeft = ({ parts, question: { step, nodes } }: Modelled): Judg
     : null
 
 export const tooFewNodesLeft = ({ parts, question: { step, nodes } }: Modelled): Judged | null => {
-  const lacking = step === 'remove' ? copiesWithout(parts, nodes) : null
-  if (lacking === null) return null
+  const shortages = step === 'remove' ? shortagesWithout(parts, nodes) : []
+  const [first] = shortages
+  if (first === undefined) return null
   return {
     ...noDetails,
     answer: 'no',
-    because: `the other nodes are too few for the replication of ${lacking}`,
-    nextSteps: [{ text: 'Add another node first.' }],
+    because: `the other nodes are too few for the replication of ${first.subject}s (${formatReplication(first.replication)})`,
+    nextSteps: [{ text: 'Add another node first.' }, ...stepsToLowerReplication(shortages)],
   }
 }
 
@@ -183,27 +188,65 @@ const noSpareLogServer = (parts: ClusterParts, leaving: ReadonlySet<number>): re
     : []
 }
 
-/**
- * The copies for which there would be too few nodes; null if the others are enough. Without enough log servers, logs stop as soon as their
- * leader moves, which the first step of a removal causes.
- */
-const copiesWithout = (
+/** A replication that the remaining nodes cannot provide. */
+interface Shortage {
+  readonly subject: 'log' | 'partition'
+  readonly replication: ReplicationProperty
+  /** The number of remaining nodes that can hold a copy. */
+  readonly nodes: number
+}
+
+/** Without enough log servers, logs stop as soon as their leader moves, which the first step of a removal causes. */
+const shortagesWithout = (
   { configuration, table, logs: { defaultProvider } }: ClusterParts,
   leaving: ReadonlySet<number>,
-): string | null => {
+): readonly Shortage[] => {
   const own = configuration.nodes.filter(({ id }) => leaving.has(id))
   const others = { ...configuration, nodes: configuration.nodes.filter(({ id }) => !leaving.has(id)) }
+  const storesLogs = ({ storageState }: RegisteredNode): boolean => storageState === 'read-write'
+  const shortages: Shortage[] = []
   if (
     defaultProvider.kind === 'replicated' &&
-    own.some(({ storageState }) => storageState === 'read-write') &&
+    own.some(storesLogs) &&
     !canStoreLogs(others, defaultProvider.replication)
   )
-    return `logs (${formatReplication(defaultProvider.replication)})`
+    shortages.push({
+      subject: 'log',
+      replication: defaultProvider.replication,
+      nodes: others.nodes.filter(storesLogs).length,
+    })
   if (
     table.replication !== null &&
     own.some(isActiveWorker) &&
     !canPlaceReplicas(others, table.replication, { has: () => true })
   )
-    return `partitions (${formatReplication(table.replication)})`
-  return null
+    shortages.push({
+      subject: 'partition',
+      replication: table.replication,
+      nodes: others.nodes.filter(isActiveWorker).length,
+    })
+  return shortages
+}
+
+/** Not offered for copies in several zones or regions, because a plain number would also drop that rule. */
+const stepsToLowerReplication = (shortages: readonly Shortage[]): readonly Action[] => {
+  if (
+    shortages.some(
+      ({ nodes, replication: { zone, region } }) => nodes === 0 || (zone ?? region) !== undefined,
+    )
+  )
+    return []
+  // If records need all log servers, none of them can stop.
+  const copiesOf = ({ subject, nodes }: Shortage): number =>
+    subject === 'log' && nodes > 2 ? nodes - 1 : nodes
+  const cost = shortages.some(({ nodes }) => nodes === 1)
+    ? 'With one copy, calls stop while its node is down, and the loss of its disk can lose data'
+    : 'The cluster then tolerates fewer failures'
+  const flags = shortages.flatMap((one) => [`--${one.subject}-replication`, String(copiesOf(one))])
+  return [
+    toAction({
+      text: `Or, to shrink the cluster, lower the replication and ask again. ${cost}:`,
+      command: restatectl('config', 'set', ...flags),
+    }),
+  ]
 }
