@@ -3,6 +3,7 @@
  * @packageDocumentation
  */
 export { parseProxy } from '../admin/proxy.ts'
+export { readBothManifests } from './both-manifests.ts'
 export { openCallReader } from './call-reader.ts'
 export { type Candidate, parseDeploymentAddress } from './candidate.ts'
 export { parseManifest, type UncheckedManifest } from './manifest.ts'

@@ -43,14 +43,7 @@ export const handlerPairs = ({
 
 /** Clauses that show that an endpoint runs other code than when it was registered. Settings do not, because the server can change them. */
 export const signsOfOtherCode = (registered: Manifest, now: Manifest): readonly string[] => [
-  ...pairsOf(registered.services, now.services).flatMap((service) => {
-    const { name, before, after } = service
-    if (before === undefined || after === undefined)
-      return `${name} is ${after === undefined ? 'gone' : 'new'}`
-    return before.kind === after.kind
-      ? handlerPairs(service).flatMap(signOfHandler)
-      : `${name} has another type`
-  }),
+  ...changedServices(registered, now),
   ...(registered.sdk === null || now.sdk === null || registered.sdk === now.sdk
     ? []
     : [`its SDK is ${now.sdk} instead of ${registered.sdk}`]),
@@ -58,6 +51,17 @@ export const signsOfOtherCode = (registered: Manifest, now: Manifest): readonly 
     ? []
     : ['it supports other protocol versions']),
 ]
+
+/** Clauses about the services and handlers that differ from the registered ones. */
+export const changedServices = (registered: Manifest, now: Manifest): readonly string[] =>
+  pairsOf(registered.services, now.services).flatMap((service) => {
+    const { name, before, after } = service
+    if (before === undefined || after === undefined)
+      return `${name} is ${after === undefined ? 'gone' : 'new'}`
+    return before.kind === after.kind
+      ? handlerPairs(service).flatMap(signOfHandler)
+      : `${name} has another type`
+  })
 
 const signOfHandler = ({ name, before, after }: Pair<HandlerContract>): readonly string[] => {
   if (before === undefined || after === undefined)

@@ -40,6 +40,8 @@ export const judgeRegister = (snapshot: Snapshot, question: RegisterQuestion): D
   const isCompared = situation.outcome !== undefined && situation.outcome.kind !== 'refused'
   return {
     ...ruling,
+    ...(ruling.answer === 'yes' &&
+      needsForce(situation) && { because: `only if you register with --force. Then ${ruling.because}` }),
     deployment: { id: situation.known?.id ?? null, address },
     notes: [
       ...(isCompared ? needless.map((name) => `--accept ${name} matches no consequence.`) : []),
@@ -58,6 +60,10 @@ export const judgeRegister = (snapshot: Snapshot, question: RegisterQuestion): D
     unused: null,
   }
 }
+
+/** A question without a flag is answered for a forced registration. */
+const needsForce = ({ known, question }: RegisterSituation): boolean =>
+  known !== undefined && known.signsOfOtherCode.length > 0 && question.force === undefined
 
 const consentOf = (situation: RegisterSituation): Consent => {
   const { known, outcome, services, usedWithinMs } = situation

@@ -45,7 +45,7 @@ export const awaitedRollout = (
   else if (own !== undefined) steps.push(stepToDescribe(own))
   steps.push(
     own === undefined
-      ? 'Check the rollout. If it keeps its address and does not register by force, use --since without --wait.'
+      ? 'Check the rollout. If it keeps its address, Restate ignores a registration without --force. If no handler has changed, you can use --since without --wait instead.'
       : 'If you have reverted the RestateDeployment, also change an annotation of its pods, so that it gets a new address.',
   )
   return { notes, steps }

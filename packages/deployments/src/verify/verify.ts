@@ -1,13 +1,14 @@
 import { facts, valueOf } from '@restate-preflight/core'
 import { abortCause, exitCodes, reportSchemaVersion, signalExitCode } from '@restate-preflight/engine'
-import { drive, type DriveInput, withMemberReads } from '@restate-preflight/engine/parts'
-import { findingRelease, type ReleaseQuestion, type VerifyProgress } from './find-release.ts'
+import { drive, withMemberReads } from '@restate-preflight/engine/parts'
+import { findingRelease } from './find-release.ts'
 import type { ServiceRelease } from './release.ts'
 import { type SmokeResult, type SmokeTest, watchSmokeTest } from './smoke-test.ts'
+import { type ComparisonInput, withStaleRegistration } from './stale-registration.ts'
 import type { VerifyReport } from './verify-report.ts'
 import { watching } from './watching.ts'
 
-export interface VerifyInput extends DriveInput<VerifyProgress>, ReleaseQuestion {
+export interface VerifyInput extends ComparisonInput {
   readonly tool: VerifyReport['tool']
   /** For how long old code may still answer after the release was found. `forMs` comes on top. Default: no call is from old code. */
   readonly overlapMs?: number | undefined
@@ -56,11 +57,14 @@ export const verify = async (input: VerifyInput): Promise<VerifyReport> => {
       }),
     }
   }
-  if (!('deployment' in found)) return finish(found)
+  if (!('deployment' in found)) return finish(await withStaleRegistration(found, input, last, startedMs))
   const fromMs = clock.now() + (overlapMs ?? 0)
   const overlapEndMs = overlapMs === undefined ? -Infinity : fromMs
   const kept = { release: found, readable: last, minCalls, overlapEndMs, forMs, untilMs: fromMs + forMs }
   const watch = { ...input, source: withMemberReads(input.source, clock) }
-  if (smokeTest === undefined) return finish((await drive(watching(kept), watch)).last, found)
-  return finish(await watchSmokeTest(smokeTest, kept, watch), found)
+  const result =
+    smokeTest === undefined
+      ? (await drive(watching(kept), watch)).last
+      : await watchSmokeTest(smokeTest, kept, watch)
+  return finish(await withStaleRegistration(result, input, last, kept.untilMs), found)
 }

@@ -1,9 +1,12 @@
-import { parseDeploymentAddress } from '@restate-preflight/cluster/deployments'
+import { parseDeploymentAddress, readBothManifests } from '@restate-preflight/cluster/deployments'
+import type { Settings } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import { elapsed } from '@restate-preflight/core/host'
 import { verify, type VerifyInput, type VerifyReport } from '@restate-preflight/deployments'
 import { systemClock } from '@restate-preflight/engine'
 import { printable } from '@restate-preflight/reporters/formats'
+import { adminOptionsOf } from '../../connect/admin-options.ts'
+import { gatewayOf } from '../../connect/gateway.ts'
 import type { CommandRun } from '../../running/command-run.ts'
 import { type Operands, resolveOperands, smokeTestOf } from './smoke-command.ts'
 
@@ -13,6 +16,7 @@ import { type Operands, resolveOperands, smokeTestOf } from './smoke-command.ts'
  */
 export const verifyDeployment = async (
   run: CommandRun,
+  settings: Settings,
   operands: Operands,
   input: Pick<VerifyInput, 'tool' | 'forMs' | 'since' | 'waitMs' | 'overlapMs'>,
   minCallsOf: (hasSmokeTest: boolean) => number,
@@ -33,18 +37,27 @@ export const verifyDeployment = async (
     run.progress.done()
     process.stderr.write(`${printable(note)}\n`)
   }
+  const candidate = name === undefined || isWord(name) ? undefined : parseDeploymentAddress(name)
+  await using gateway = candidate && (await gatewayOf(settings))
   return await verify({
     ...input,
     ...common,
     deployment: named ?? deploymentIn(name),
     minCalls: minCallsOf(command.length > 0),
     smokeTest: smokeTestOf(command, run.progress),
+    readManifests:
+      candidate &&
+      ((snapshot, id) =>
+        readBothManifests({ snapshot, id, candidate }, adminOptionsOf(settings, gateway), run.signal)),
     onProgress: progressOf(run),
   })
 }
 
+/** An ID, a service or a host. */
+const isWord = (name: string): boolean => /^[\w.-]+$/.test(name)
+
 const deploymentIn = (name: string | undefined): string | null =>
-  name === undefined || /^[\w.-]+$/.test(name) ? (name ?? null) : parseDeploymentAddress(name).shown
+  name === undefined || isWord(name) ? (name ?? null) : parseDeploymentAddress(name).shown
 
 const logEveryMs = 10_000
 
