@@ -35,7 +35,7 @@ describe('the advice of a finding solves it', () => {
         })),
         { roles: ['worker', 'log-server'], deferred: true },
       ],
-      env: snapshotSettings(store),
+      env: { ...snapshotSettings(store), RESTATE_DEFAULT_REPLICATION: '2' },
     })
   })
   afterAll(async () => {

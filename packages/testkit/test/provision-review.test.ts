@@ -50,7 +50,7 @@ describe('the review before provisioning', () => {
       logReplication: 2,
       partitionReplication: 2,
       partitions: 24,
-      command: `restatectl provision --address ${addressOf(1)} --log-provider replicated --log-replication 2 --partition-replication 2`,
+      command: `restatectl provision --address ${addressOf(1)} --log-provider replicated`,
     })
     expect(
       nextSteps
@@ -176,6 +176,14 @@ describe('the review before provisioning', () => {
     const { lines, plan } = reviewProvisioning(waiting(nodes).build())
     expect(plan).toMatchObject({ logReplication: copies, partitionReplication: copies })
     expect(lines.find(({ topic }) => topic === 'replication')?.status).toBe(status)
+  })
+
+  it.each(['RP3001', 'RP6003'] as const)('gives no command if the read of the store ends with %s', (code) => {
+    const { plan, nextSteps } = reviewProvisioning(
+      waiting().lose(facts.linearizableRead, addressOf(2), code).build(),
+    )
+    expect(plan).toBeNull()
+    expect(nextSteps[0]?.text).toContain(`Check that ${addressOf(2)} can reach`)
   })
 
   it('chooses a node with the metadata-server role', () => {

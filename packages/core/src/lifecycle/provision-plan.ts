@@ -2,9 +2,10 @@ import { type Command, commandText, restatectl } from '../advice/command.ts'
 import { agree, counted } from '../words/words.ts'
 import type { AnsweringNode, ReviewLine } from './review-line.ts'
 
-/** The command that provisions the cluster. It sets the replication, and leaves the number of partitions to the node. */
+/** The command that provisions the cluster. It leaves the replication and the number of partitions to the settings of the node. */
 export interface ProvisionPlan {
   readonly address: string
+  /** This field and the next are the recommended minimum. */
   readonly logReplication: number
   readonly partitionReplication: number
   /** The default of Restate, which applies unless the node sets `default-num-partitions`. */
@@ -19,6 +20,7 @@ const defaultPartitions = 24
 export const planProvision = (
   nodes: readonly AnsweringNode[],
   isStoreExternal: boolean,
+  address?: string,
 ): { readonly plan: ProvisionPlan | null; readonly line: ReviewLine } => {
   const withRole = (role: string) => nodes.filter(({ ident }) => ident.roles.includes(role))
   // Unless the store is external, a node without the metadata-server role refuses to provision (`metadata-providers/src/replicated.rs`).
@@ -32,26 +34,21 @@ export const planProvision = (
   const partitionReplication = copiesFor(servers.workers)
   const line = replicationLine(servers, logReplication, partitionReplication)
   if (seed === undefined || logReplication === 0 || partitionReplication === 0) return { plan: null, line }
-  const plan = { address: seed.address, logReplication, partitionReplication, partitions: defaultPartitions }
+  const plan = {
+    address: address ?? seed.address,
+    logReplication,
+    partitionReplication,
+    partitions: defaultPartitions,
+  }
   return {
     plan: { ...plan, command: commandText(provisionCommand(plan)) },
     line,
   }
 }
 
-/** The command of a plan. */
+/** The command of a plan. A flag would override `default-replication`, which a node does not show before it is provisioned. */
 export const provisionCommand = (plan: Omit<ProvisionPlan, 'command'>): Command =>
-  restatectl(
-    'provision',
-    '--address',
-    plan.address,
-    '--log-provider',
-    'replicated',
-    '--log-replication',
-    String(plan.logReplication),
-    '--partition-replication',
-    String(plan.partitionReplication),
-  )
+  restatectl('provision', '--address', plan.address, '--log-provider', 'replicated')
 
 /** Two copies if there are two or more nodes, which is the usual choice. `restatectl config set` can increase it later. */
 const copiesFor = (nodes: number): number => Math.min(nodes, 2)
@@ -73,7 +70,7 @@ const replicationLine = (
     ...[logServers - log, log - 1, partition - 1],
     ...(members === null ? [] : [Math.floor((members - 1) / 2)]),
   )
-  const advice = `${counted(logServers, 'log server')} and ${counted(workers, 'worker')} allow up to ${logServers} ${agree(logServers, 'copy', 'copies')} of a log and ${workers} of a partition; recommended: ${log} and ${partition}`
+  const advice = `${counted(logServers, 'log server')} and ${counted(workers, 'worker')} allow up to ${logServers} ${agree(logServers, 'copy', 'copies')} of a log and ${workers} of a partition; recommended: at least ${log} and ${partition}`
   return {
     topic: 'replication',
     status: survives > 0 ? 'ok' : 'warning',

@@ -26,7 +26,7 @@ export const reviewProvisioning = (snapshot: Snapshot): ProvisionReview => {
   const nodes = answeringNodes(snapshot)
   const asked = askedPeers(snapshot)
   const isExternal = isStoreExternal(snapshot, nodes)
-  const plan = planProvision(nodes, isExternal)
+  const plan = planProvision(nodes, isExternal, certifiedName(snapshot))
   const lines = [
     nodesLine(snapshot, nodes),
     clusterNameLine(nodes),
@@ -54,6 +54,10 @@ export const reviewProvisioning = (snapshot: Snapshot): ProvisionReview => {
   }
 }
 
+/** Nodes behind a shared name are read by their IP addresses, which their certificates may not contain. */
+const certifiedName = ({ addresses, nodes }: Snapshot): string | undefined =>
+  addresses.find((url) => url.startsWith('https:') && !nodes.some(({ address }) => address === url))
+
 /** In Kubernetes, the namespace leads to all pods. An address would hide the others. */
 const flagsFor = ({ kubernetes }: Snapshot, addresses: readonly string[]): readonly string[] =>
   kubernetes === undefined ? ['-s', addresses.join(',')] : []
@@ -62,13 +66,13 @@ const stepsToProvision = (plan: ProvisionPlan, snapshot: Snapshot): readonly Act
   {
     text: 'Make sure that all nodes of the cluster answer, and that none of them was provisioned before. If nodes are missing, add their addresses with --address and run this command again.',
   },
-  ...(mayBeOperated(plan.address)
+  ...([plan.address, ...snapshot.addresses].some(mayBeOperated)
     ? [
         'If a RestateCluster sets `cluster.autoProvision`, skip the next step: only the operator may provision that cluster.',
       ]
     : []),
   {
-    text: 'Provision the cluster once, on this node only. Its `default-num-partitions` applies permanently:',
+    text: `Provision the cluster once, on this node only. ${replicationAdvice(plan)}The node's \`default-num-partitions\` applies permanently:`,
     command: provisionCommand(plan),
   },
   {
@@ -76,6 +80,14 @@ const stepsToProvision = (plan: ProvisionPlan, snapshot: Snapshot): readonly Act
     command: preflight('wait', '--for', 'serving', ...flagsFor(snapshot, [plan.address])),
   },
 ]
+
+/** `restatectl provision` prints the settings of the node, and asks before it applies them. */
+const replicationAdvice = ({ logReplication, partitionReplication }: ProvisionPlan): string => {
+  if (logReplication < 2 && partitionReplication < 2) return ''
+  const subject = logReplication > partitionReplication ? 'log-' : 'partition-'
+  const flag = `--${logReplication === partitionReplication ? '' : subject}replication`
+  return `If the command shows a replication of 1, answer no and add \`${flag} 2\`. `
+}
 
 /** Without node IDs, a node that was reached through several addresses is recognized by the addresses that it advertises. */
 const answeringNodes = (snapshot: Snapshot): readonly AnsweringNode[] => {
@@ -225,6 +237,18 @@ const metadataAddressesLine = (
       },
     )
   }
+  // Only a metadata server can confirm that there is no cluster yet.
+  const unconfirmed = nodes.filter(({ address }) => {
+    const read = factOf(snapshot, facts.linearizableRead, address)
+    return read.status === 'unavailable' && read.error.code !== 'RP4001'
+  })
+  if (unconfirmed.length > 0)
+    return line(
+      'metadata addresses',
+      'warning',
+      `no metadata server has answered through ${addressesOf(unconfirmed)}`,
+      `Check that ${addressesOf(unconfirmed)} can reach all servers in metadata-client.addresses. Do not provision before that, because these servers may already form a cluster.`,
+    )
   const unseen = nodes.filter(({ address }) => !asked.has(address))
   if (unseen.length > 0) {
     return line(
