@@ -1,6 +1,12 @@
 import { setMaxListeners } from 'node:events'
 import { errorRecord, factOf, facts, type ErrorRecord, type Snapshot, valueOf } from '@restate-preflight/core'
-import { snapshotFormat, snapshotSchemaVersion } from '@restate-preflight/core/host'
+import {
+  isWithoutNodes,
+  lifecycleOf,
+  snapshotFormat,
+  snapshotSchemaVersion,
+  withFacts,
+} from '@restate-preflight/core/host'
 import { forgive, rest } from './admin/query-budget.ts'
 import { adminFactsFor, servicesReader } from './admin/with-services.ts'
 import { assemble } from './assemble/assemble.ts'
@@ -8,6 +14,7 @@ import { collect } from './collect/collect.ts'
 import type { CollectContext } from './collect/collection.ts'
 import { withIngressCounts } from './collect/ingress-counts.ts'
 import { planFor } from './collect/plan.ts'
+import { addressesBehindNames } from './collect/shared-names.ts'
 import { sleep } from './collect/signals.ts'
 import { readerOf, type MetadataReader } from './metadata/metadata-reader.ts'
 import { withAdviceForNewerServer } from './newer-server.ts'
@@ -45,7 +52,8 @@ export const openCluster = (options: ClusterOptions): Cluster => {
 
   const { addresses, gateway } = options
   const read = async (
-    asked: Pick<CollectContext, 'plan' | 'signal' | 'singleAddress' | 'skipped' | 'largeValues'>,
+    asked: Pick<CollectContext, 'plan' | 'signal' | 'singleAddress' | 'skipped' | 'largeValues'> &
+      Partial<CollectContext>,
   ) =>
     collect({
       addresses: gateway === undefined ? addresses : await foundBy(gateway, addresses, asked.signal),
@@ -55,13 +63,33 @@ export const openCluster = (options: ClusterOptions): Cluster => {
       ...asked,
     })
 
+  const readAllNodes = async (asked: Parameters<typeof read>[0]) => {
+    const collected = await read(asked)
+    const snapshot = assemble(collected)
+    const isUnlisted =
+      !asked.singleAddress &&
+      valueOf(snapshot, facts.nodesConfiguration) === undefined &&
+      lifecycleOf(snapshot).state === 'unprovisioned'
+    const behindNames = isUnlisted ? await addressesBehindNames(collected, asked.signal) : null
+    if (behindNames === null) return { collected, snapshot }
+    const again = await read({ ...asked, ...behindNames })
+    const complete = withFacts(assemble(again), {}, { ...collected.cost, endedAt: collected.endedAt })
+    // A proxy may only answer to its name.
+    return complete.nodes.length === 0 ? { collected, snapshot } : { collected: again, snapshot: complete }
+  }
+
+  const collectWithoutNodes = async (asked: CollectOptions, signal: AbortSignal): Promise<Snapshot> => {
+    const snapshot = await withServices(withoutNodes(now()), asked, signal)
+    const hasIngress = options.ingress?.url !== undefined && isWithoutNodes(snapshot)
+    return hasIngress && planFor(asked.needs).wants(facts.probes) ? withProbes(snapshot, signal) : snapshot
+  }
+
   const collectOnce = async (asked: CollectOptions = {}): Promise<Snapshot> => {
     const { needs, skip, withoutEpochs, signal = closing.signal } = asked
     const ending = AbortSignal.any([closing.signal, signal])
     // Each call adds a listener, which is not a leak.
     setMaxListeners(0, ending)
-    if (addresses.length === 0 && gateway === undefined)
-      return withServices(withoutNodes(now()), asked, ending)
+    if (addresses.length === 0 && gateway === undefined) return collectWithoutNodes(asked, ending)
     // The rest comes first, so that all facts of the snapshot are from one time. After a query has failed, the nodes may show why.
     if (lastRead.hasCounted && adminFactsFor(options, asked, true).length > 0)
       await rest(lastRead.adminUrl, ending)
@@ -70,7 +98,7 @@ export const openCluster = (options: ClusterOptions): Cluster => {
     if (running === 1) sessions.renew()
     try {
       const plan = planFor(needs, withoutEpochs)
-      const collected = await read({
+      const { collected, snapshot } = await readAllNodes({
         singleAddress: options.singleAddress ?? false,
         plan,
         largeValues: asked.largeValues,
@@ -80,7 +108,6 @@ export const openCluster = (options: ClusterOptions): Cluster => {
             ? (failures.get(key) ?? unknownSilence(key))
             : undefined,
       })
-      const snapshot = assemble(collected)
       remember(snapshot)
       const probing = plan.wants(facts.probes)
         ? withProbes(snapshot, ending).then((probed) => withIngressCounts(probed, collected.ingressCounts))

@@ -1,7 +1,9 @@
 import { readFile } from 'node:fs/promises'
 import { createSecureServer } from 'node:http2'
-import { createServer } from 'node:net'
+import { connect, createServer } from 'node:net'
+import { pipeline } from 'node:stream'
 import { factOf, facts } from '@restate-preflight/core'
+import { reviewProvisioning } from '@restate-preflight/core/host'
 import { skippedFor } from '@restate-preflight/local-cluster'
 import { simulate } from '@restate-preflight/testkit/simulation'
 import { describe, expect, it, vi } from 'vitest'
@@ -10,7 +12,10 @@ import { closedPort } from './support/fake-node.ts'
 import { serving } from './support/serving.ts'
 
 const dns = vi.hoisted(() => ({ ips: [] as readonly string[] }))
-vi.mock('node:dns/promises', () => ({ lookup: async () => dns.ips.map((address) => ({ address })) }))
+vi.mock('node:dns/promises', () => ({
+  lookup: async (name: string) =>
+    (name.startsWith('127.') ? [name] : dns.ips).map((address) => ({ address })),
+}))
 
 /** Only the mocked resolver knows this name, like the headless service of a Kubernetes cluster. */
 const host = 'restate-cluster.invalid'
@@ -41,6 +46,31 @@ describe.skipIf(skip)('a name with the addresses of several nodes', () => {
     expect(snapshot.nodes.map(({ key }) => factOf(snapshot, facts.metrics, key).status)).toEqual(
       snapshot.nodes.map(() => 'collected'),
     )
+  })
+
+  it('is expanded to all nodes before the cluster is provisioned', async () => {
+    await using simulated = await simulate({ from: 'waiting' })
+    await using relays = new AsyncDisposableStack()
+    const port = await closedPort()
+    const pods = ['127.0.0.5', '127.0.0.6', '127.0.0.7']
+    for (const [index, address] of simulated.addresses.entries()) {
+      const relay = createServer((socket) =>
+        pipeline(socket, connect(Number(new URL(address).port), working), socket, () => undefined),
+      )
+      relays.use(await serving(relay, pods[index], port))
+    }
+    const reviewFor = async (ips: readonly string[], ...others: readonly string[]) => {
+      dns.ips = ips
+      await using cluster = clusterAt([host, ...others].map((name) => `http://${name}:${port}`))
+      const { lines, plan } = reviewProvisioning(await cluster.collect())
+      return [lines[0]?.text, plan !== null]
+    }
+    expect(await reviewFor(pods)).toEqual(['all 3 nodes answer', true])
+    expect(await reviewFor(pods, '127.0.0.6')).toEqual(['all 3 nodes answer', true])
+    expect(await reviewFor([...pods, down])).toEqual([
+      expect.stringContaining(`no answer from http://${down}`),
+      false,
+    ])
   })
 
   it('is resolved again after the node has moved', async () => {

@@ -13,6 +13,8 @@ import type { ChangeNotifier, TaskGroup } from './signals.ts'
 /** The input of a collection. */
 export interface CollectContext {
   readonly addresses: readonly Address[]
+  /** Those of `addresses` that only lead to nodes which are read through other addresses. */
+  readonly sharedNames?: ReadonlySet<string>
   readonly singleAddress: boolean
   readonly plan: RequestPlan
   readonly largeValues?: LargeValues | undefined

@@ -13,8 +13,11 @@ const aliasGraceMs = 100
 
 /** Round A: sends all requests to the given addresses. */
 export const contactGiven = (collection: Collection): void => {
-  const { addresses, plan } = collection.context
-  for (const address of addresses) contactAddress(collection, address, plan.ofGiven, true)
+  const { addresses, sharedNames, plan } = collection.context
+  for (const address of addresses) {
+    if (sharedNames?.has(address.url) === true) contactAddress(collection, address, null, false)
+    else contactAddress(collection, address, plan.ofGiven, true)
+  }
 }
 
 /** Round B: contacts further nodes in nodes_config as soon as it is known. */

@@ -12,7 +12,13 @@ import {
   type Snapshot,
 } from '@restate-preflight/core'
 import { ingressNodes } from '@restate-preflight/core/helpers'
-import { lifecycleOf, ofCluster, stoppedPartitions, withFacts } from '@restate-preflight/core/host'
+import {
+  isWithoutNodes,
+  lifecycleOf,
+  ofCluster,
+  stoppedPartitions,
+  withFacts,
+} from '@restate-preflight/core/host'
 import type { CallProbes, IngressProbes, ProbedPartition } from '@restate-preflight/core/model'
 import { unavailable } from '../assemble/fact-of-reply.ts'
 import { openListener } from '../listener-address.ts'
@@ -35,6 +41,8 @@ import {
 /** Adds `facts.probes` to a snapshot, which shows the ingresses and the leaders. Never rejects. */
 export type Prober = (snapshot: Snapshot, signal: AbortSignal) => Promise<Snapshot>
 
+/** The Admin API does not show the partition table, but every cluster has this partition. */
+const firstPartition = { id: 0, start: '0' }
 const answerMs = 3_000
 /** How long an address that has wasted time is not tried again, so that it delays a run only once. */
 const avoidMs = 60_000
@@ -58,7 +66,7 @@ export const createProber = (options: ClusterOptions, now: () => Date): Prober =
     if (options.ingress?.probes === false)
       return refuse(errorRecord('RP2404', { message: 'probes are switched off' }))
     const table = factOf(snapshot, facts.partitionTable)
-    if (table.status === 'unavailable') return table
+    if (table.status === 'unavailable' && !isWithoutNodes(snapshot)) return table
     const { timeoutMs } = options.ingress ?? {}
     const limits = {
       connectMs: timeoutMs ?? closedAfterMs(options),
@@ -89,7 +97,8 @@ export const createProber = (options: ClusterOptions, now: () => Date): Prober =
         },
       ),
     )
-    const keys = new Map(table.value.partitions.map(({ id, start }) => [id, BigInt(start)]))
+    const partitions = table.status === 'collected' ? table.value.partitions : [firstPartition]
+    const keys = new Map(partitions.map(({ id, start }) => [id, BigInt(start)]))
     const value = await probeAll(greeted, partitionsToTry(snapshot, keys), keys)
     if (signal.aborted) return refuse(endOfRun(signal))
     return { status: 'collected', value, node: null, readAt: now().toISOString() }

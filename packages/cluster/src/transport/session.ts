@@ -42,6 +42,8 @@ export interface Session {
   readonly address: Address
   /** The certificate that the node presented; undefined without TLS, or before the first connection. */
   readonly certificate: SeenCertificate | undefined
+  /** The IP address that has answered; undefined for a socket, a mapped address or a gateway. */
+  readonly ip: string | undefined
   /** Sends an RPC as soon as the connection is open. Always resolves within the timeout. */
   call<Q, A>(rpc: Rpc<Q, A>, request: Q, context: CallContext): Promise<Reply<A>>
   /** Runs a predefined query, which only admin nodes support. Returns all rows or none. */
@@ -152,6 +154,9 @@ export const openSession = (address: Address, options: SessionOptions): Session 
     address,
     get certificate() {
       return certificate
+    },
+    get ip() {
+      return (options.reachedAt ?? passage) === undefined ? resolved.ip : undefined
     },
     close,
     renew: () => {

@@ -41,14 +41,15 @@ export const brokenPaths = derived(({ partitions, ingresses }: CallProbes): read
   return merged([...paths, ...silent])
 })
 
-/** `calls through n2 (N2) do not reach n3 (N3)`. `total` is the number of partitions in the cluster. */
-export const brokenPathText = (path: BrokenPath, nameOf: NameOf, total: number): string => {
+/** `calls through n2 (N2) do not reach n3 (N3)`. `total` is the number of partitions in the cluster, if it is known. */
+export const brokenPathText = (path: BrokenPath, nameOf: NameOf, total: number | undefined): string => {
   switch (path.part) {
     case 'link':
       return `calls through ${nameOf(path.ingress)} do not reach ${nameOf(path.leader)}`
     case 'ingress':
       return `calls through ${nameOf(path.ingress ?? 'the configured ingress')} get no answer`
     case 'partition': {
+      if (total === undefined) return `partition ${path.partitions.join(', ')} does not answer`
       const { length } = path.partitions
       const led = path.leader === null ? '' : `, led by ${nameOf(path.leader)},`
       return `${length} of ${counted(total, 'partition')}${led} ${agree(length, 'does', 'do')} not answer`

@@ -25,9 +25,16 @@ export const noFabricAddress = 'no fabric address was given'
 export const outOfScope = (check: Check, snapshot: Snapshot): string | null => {
   // A skipped check would allow the step. Without a fact that it reads, it is unknown instead.
   if (isAboutStep(check)) return valueOf(snapshot, facts.step) === undefined ? onlyForSteps : null
-  if (isWithoutNodes(snapshot)) return needsNodes(check) ? noFabricAddress : null
+  if (isWithoutNodes(snapshot))
+    return needsNodes(check) && !runsOnProbes(check, snapshot) ? noFabricAddress : null
   return isAboutServices(check) ? whyServicesAreLeftOut(snapshot) : null
 }
+
+/** The configured ingress is also probed without nodes. That is enough for a check that can do without its other facts. */
+const runsOnProbes = (check: Check, snapshot: Snapshot): boolean =>
+  valueOf(snapshot, facts.probes) !== undefined &&
+  Object.values(check.facts).some(({ id }) => id === facts.probes.id) &&
+  Object.keys(check.facts).every((name) => check.absence?.spared?.includes(name) === true)
 
 /** A check without facts about the present uses the lifecycle. */
 const needsNodes = (check: Check): boolean => {

@@ -45,7 +45,7 @@ export const isProbed = ({ because }: Outage): boolean => because === 'no-answer
 export const unansweredProbes = (snapshot: Snapshot): readonly Outage[] => {
   const probes = valueOf(snapshot, facts.probes)
   if (probes === undefined) return []
-  const total = valueOf(snapshot, facts.partitionTable)?.partitions.length ?? probes.partitions.length
+  const total = valueOf(snapshot, facts.partitionTable)?.partitions.length
   return brokenPaths(probes).map((path) => ({
     kind: path.part === 'partition' ? 'partitions' : 'ingress',
     because: 'no-answer',

@@ -4,7 +4,7 @@
  */
 
 import { facts, type Lifecycle, type Snapshot, valueOf } from '@restate-preflight/core'
-import { neededFacts, pluginOf } from '@restate-preflight/core/host'
+import { isWithoutNodes, neededFacts, pluginOf } from '@restate-preflight/core/host'
 import type { JudgedCheck } from './judged-check.ts'
 import type { OutageReport } from './outages/outage-report.ts'
 import { partitionsOf } from './overview/partitions.ts'
@@ -28,6 +28,8 @@ export const findEvidence = (
 ): PartitionEvidence['source'] => {
   if (outages.some(({ kind }) => kind === 'cluster' || kind === 'partitions')) return null
   if (valueOf(snapshot, facts.invocations) !== undefined) return 'query'
+  // Without nodes, only one partition is probed.
+  if (isWithoutNodes(snapshot)) return null
   if (valueOf(snapshot, facts.probes)?.ingresses.some(({ answered }) => answered.length > 0)) return 'probes'
   const partitions = partitionsOf(snapshot, lifecycle)
   return partitions !== null && partitions.led === partitions.count ? 'leaders' : null

@@ -52,7 +52,7 @@ export const impactOf = (
   return {
     problem: null,
     effect: isWithoutNodes(snapshot)
-      ? (examined.services.summary ?? '')
+      ? [examined.calls.summary ?? [], examined.services.summary ?? []].flat().join(' ')
       : workingText(observations, cluster, examined),
     stoppedPartitions,
     nodes: cluster.metadata?.missing ?? [],

@@ -1,5 +1,5 @@
 import { agree, counted, facts, list, type Outage, type Snapshot, valueOf } from '@restate-preflight/core'
-import type { BrokenPath } from '@restate-preflight/core/host'
+import { type BrokenPath, isWithoutNodes } from '@restate-preflight/core/host'
 import { ingressNames } from '../scope/calls.ts'
 import type { Wording } from './outage-report.ts'
 
@@ -46,7 +46,9 @@ const effectOf = (path: BrokenPath, snapshot: Snapshot): string => {
   const { ingresses = [], partitions = [] } = valueOf(snapshot, facts.probes) ?? {}
   const total = valueOf(snapshot, facts.partitionTable)?.partitions.length ?? partitions.length
   if (path.part === 'partition')
-    return length < total ? `Calls to ${agree(length, 'its', 'their')} keys wait.` : 'All calls wait.'
+    return length < total || isWithoutNodes(snapshot)
+      ? `Calls to ${agree(length, 'its', 'their')} keys wait.`
+      : 'All calls wait.'
   const own = ingresses.filter(({ node }) => node === path.ingress)
   if (length === 0) return `The port of ${ingressNames(own, snapshot)} accepts connections, but stays silent.`
   const working = ingresses.filter(({ answered }) => path.partitions.every((id) => answered.includes(id)))

@@ -25,7 +25,7 @@ export const examineCalls = ({ snapshot, lifecycle: { outages } }: Observations)
       return unexaminedPart(reasonsOf(fact.value.ingresses) || 'nothing could be tried')
     return unexaminedPart(fact.error.code === 'RP6003' ? 'no ingress was tried' : fact.error.message)
   }
-  const total = valueOf(snapshot, facts.partitionTable)?.partitions.length ?? fact.value.partitions.length
+  const total = valueOf(snapshot, facts.partitionTable)?.partitions.length
   const lost = lostRequestsText(fact.value, snapshot)
   const leftOut = [leftOutOf(fact.value, snapshot), ...lost].join(' ').trim()
   return {
@@ -60,8 +60,9 @@ const leftOutOf = ({ ingresses, leftOut }: CallProbes, snapshot: Snapshot): stri
   ].join(' ')
 }
 
-const summaryOf = (tried: readonly IngressProbes[], total: number): string | undefined => {
+const summaryOf = (tried: readonly IngressProbes[], total: number | undefined): string | undefined => {
   if (tried.length === 0) return undefined
+  if (total === undefined) return 'The configured ingress answers.'
   const count = new Set(tried.flatMap(({ answered, unanswered }) => [...answered, ...unanswered])).size
   const who =
     count < total

@@ -11,9 +11,10 @@ export type Examinations = { readonly [Part in keyof Scope]: ExaminedPart }
 export const examine = (observations: Observations): Examinations => {
   const tooOld = whyTooOld(observations.snapshot)
   const reason = isWithoutNodes(observations.snapshot) ? noFabricAddress : tooOld
+  const isProbed = tooOld === null && valueOf(observations.snapshot, facts.probes) !== undefined
   return {
     nodes: reason === null ? examineNodes(observations) : unexaminedPart(reason),
-    calls: reason === null ? examineCalls(observations) : unexaminedPart(reason),
+    calls: reason === null || isProbed ? examineCalls(observations) : unexaminedPart(reason),
     services: tooOld === null ? examineServices(observations) : unexaminedPart(tooOld),
   }
 }

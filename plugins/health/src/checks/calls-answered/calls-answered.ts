@@ -10,6 +10,8 @@ const whenFull =
   'Callers that wait for slow or stuck calls use up the limit of the ingress. Fix or cancel those calls, or increase `ingress.concurrent-api-requests-limit`.'
 const whenBroken =
   'Read the log of the node, and of any proxy in front of it. Until it is fixed, send calls to another ingress.'
+const withoutNodes =
+  'Check the proxy at `ingress.url`, if there is one. To check the leader of the partition, pass a node with -s.'
 
 export const callsAnswered = defineCheck({
   id: 'health/calls-answered',
@@ -84,7 +86,7 @@ export const callsAnswered = defineCheck({
       ],
     },
   },
-  run({ target, lifecycle, look, available, report, unknown, notApplicable }) {
+  run({ target, nodes, lifecycle, look, available, report, unknown, notApplicable }) {
     const probes = look('probes')
     if (probes.status === 'unavailable') {
       const { error } = probes
@@ -129,7 +131,11 @@ export const callsAnswered = defineCheck({
         else report('port-silent', { ingress, address }, details)
       } else {
         const leader = path.leader ?? 'unknown'
-        report('partition-silent', { partition, leader }, { ...about, severity: 'critical' })
+        report(
+          'partition-silent',
+          { partition, leader },
+          { ...about, severity: 'critical', ...(nodes.length === 0 && { fix: withoutNodes }) },
+        )
       }
     }
   },
