@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import {
   type Developer,
   developerAt,
+  findFreePorts,
   type LocalNode,
   serveEndpoint,
   serveServices,
@@ -230,6 +231,71 @@ it.each(['', '/v8'])(
     expect(await developer.sql('SELECT id FROM sys_deployment ORDER BY id')).toEqual(registered)
   },
 )
+
+it('does not verify a release whose registration was ignored', async () => {
+  const input = serde.json.schema({ type: 'object', properties: { id: { type: 'string' } } })
+  const typed = handlers.handler({ input, retryPolicy: { maxAttempts: 3 } }, nothing)
+  const version = (more = {}) =>
+    createEndpointHandler({
+      services: [service({ name: 'Till', handlers: { nothing, typed, ...more } })],
+      logger: () => undefined,
+    })
+  const [before, after] = [version(), version({ refund: nothing })]
+  let next = () => before
+  await using endpoint = await serveEndpoint((request, response) => next()(request, response))
+  const verify = async () => {
+    await soon(() => developer.call('Till/nothing'))
+    const flags = ['--min-calls', '1', '--for', '5s', '--admin-url', node.adminUrl, '-o', 'json']
+    return JSON.parse((await preflight(['verify', endpoint.uri, ...flags])).stdout) as unknown
+  }
+  await developer.register(endpoint)
+  next = () => after
+  await expect(developer.call('Till/refund')).rejects.toThrow('404')
+  expect(await ask(endpoint.uri)).toMatchObject({
+    exitCode: 0,
+    because: expect.stringMatching(/^only if you register with --force/),
+  })
+  expect(await verify()).toMatchObject({
+    exitCode: 3,
+    because: 'the endpoint differs from what Restate has registered: Till/refund is new',
+  })
+
+  await developer.register(endpoint, { force: true })
+  await soon(() => developer.call('Till/refund'))
+  // Three of four pods are still old.
+  let requests = 0
+  next = () => (++requests % 4 === 0 ? after : before)
+  expect(await verify()).toMatchObject({ exitCode: 0 })
+})
+
+it('waits for a service, and tries the configured ingress with and without a node', async () => {
+  const [closedPort] = await findFreePorts(1)
+  const config = fixture('ingresses.json')
+  const { adminUrl, address, ingressUrl } = node
+  const ingress = { url: `http://127.0.0.1:${closedPort}` }
+  const clusters = {
+    open: { adminUrl, ingress: { url: ingressUrl } },
+    node: { addresses: [address] },
+    closed: { adminUrl, ingress },
+    closedWithNode: { addresses: [address], ingress },
+    onlyIngress: { adminUrl: ingress.url, ingress: { url: ingressUrl } },
+  }
+  await writeFile(config, JSON.stringify({ clusters }))
+  const exitCodes = (names: readonly (keyof typeof clusters)[], ...args: readonly string[]) =>
+    Promise.all(
+      names.map(async (name) => (await preflight([...args, '--config', config, '--cluster', name])).exitCode),
+    )
+  const wait = ['wait', '--for', 'service:Awaited', '--timeout']
+
+  expect(await exitCodes(['open', 'node'], ...wait, '2s')).toEqual([4, 4])
+  const waiting = exitCodes(['open', 'node'], ...wait, '2m')
+  await developer.register(await serve(service({ name: 'Awaited', handlers: { nothing } })))
+  expect(await waiting).toEqual([0, 0])
+  expect(await exitCodes(['closed', 'closedWithNode'], ...wait, '2s')).toEqual([4, 4])
+  expect(await exitCodes(['open', 'closed', 'closedWithNode', 'onlyIngress'], 'check', 'pre-deploy')).toEqual(
+    [0, 3, 3, 3],
+  )
+})
 
 it('runs the custom check of the documentation on the registry as it would be', async () => {
   const config = fixture('register-checks.json')

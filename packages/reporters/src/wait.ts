@@ -79,8 +79,10 @@ export const waitStepText = (step: WaitStep): string => {
   const { because, waitsFor, pending, illegal } = printable(step)
   return [
     waitsFor.length > 0 ? `waiting for ${waitsFor.join('; ')}` : because,
-    // The missing parts of a state are already in the text, those of a check are not.
-    ...pending.filter((condition) => isCheck(condition.for)).map(pendingText),
+    // The missing parts of a state are already in the text, unless the nodes were not examined.
+    ...pending
+      .filter((condition) => !isState(condition.for) || step.state === 'not-examined')
+      .map(pendingText),
     ...(illegal ? ['UNEXPECTED: this state cannot follow the previous one'] : []),
   ].join(' · ')
 }
@@ -104,8 +106,8 @@ type Pending = WaitStep['pending'][number]
 
 const pendingText = (condition: Pending): string => `${condition.for}: ${condition.because}`
 
-/** The other conditions are single words. */
-const isCheck = (condition: string): boolean => condition.includes('/')
+/** The other conditions have the form `PLUGIN/CHECK` or `service:NAME`. */
+const isState = (condition: string): boolean => !/[/:]/.test(condition)
 
 /** `metadata-unavailable` is the longest state. */
 const stateWidth = 20

@@ -31,11 +31,12 @@ export default class Wait extends PreflightCommand {
   static override summary = 'Wait until a cluster reaches a state or a check passes.'
   static override description = `Reads the cluster repeatedly and prints to stderr what it is waiting for.
 
-A condition is a cluster state (serving, degraded, …), "provisioned", or a check ID.
+A condition is a cluster state (serving, degraded, …), "provisioned", a check ID, or service:NAME, which waits until the cluster serves and that service is registered.
 
 Exit codes: 0 all conditions are met, 4 timed out, or waiting cannot help until an operator acts (split, orphan, lost data).`
   static override examples = [
     '<%= config.bin %> wait --for serving -s http://10.0.0.1:5122',
+    '<%= config.bin %> wait --for service:Cart --admin-url http://localhost:9070',
     '<%= config.bin %> wait --for provisioned --timeout 30s',
     '<%= config.bin %> wait --for serving --for health/log-writable --hold 10s',
   ]
@@ -46,7 +47,7 @@ Exit codes: 0 all conditions are met, 4 timed out, or waiting cannot help until 
       required: true,
       ...repeatable,
       description: 'condition to wait for; if repeated, all must be met',
-      helpValue: 'STATE|CHECK',
+      helpValue: 'CONDITION',
     }),
     hold: Flags.string({
       description: 'how long all conditions must remain met (default: 0)',
@@ -121,6 +122,8 @@ const conditionFor = (word: string, checks: readonly PlannedCheck[]): Condition 
   const known = [...conditionWords, ...checks.map(({ check }) => check.id)]
   const nearest = nearestWord(word, known)
   const hint =
-    nearest === null ? ` Use ${conditionWords.join(', ')} or a check ID.` : ` Did you mean "${nearest}"?`
+    nearest === null
+      ? ` Use ${conditionWords.join(', ')}, service:NAME or a check ID.`
+      : ` Did you mean "${nearest}"?`
   throw new PreflightError('RP1007', `Unknown condition for --for: "${word}".${hint}`)
 }

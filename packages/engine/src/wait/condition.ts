@@ -16,6 +16,7 @@ import {
   isWithoutNodes,
   noFabricAddress,
   lifecycleFacts,
+  nearestWord,
   neededFacts,
   renderMessage,
   type Stage,
@@ -26,12 +27,13 @@ import { firstReasons } from '../report/first-names.ts'
 import { withDerivedFacts, derivedFacts } from '../run/confirm/derived-facts.ts'
 import { judgeSnapshot } from '../judge/judge.ts'
 import type { PlannedCheck } from '../select/plan.ts'
-import { whyCallsWait } from './not-serving.ts'
+import { whyCallsWait, whyIngressIsUnusable } from './not-serving.ts'
 
 /** A condition of `wait`. */
 export type Condition =
   | { readonly kind: 'provisioned'; readonly word: 'provisioned' }
   | { readonly kind: 'state'; readonly word: ClusterState }
+  | { readonly kind: 'service'; readonly word: string; readonly name: string }
   | { readonly kind: 'check'; readonly word: string; readonly planned: PlannedCheck }
 
 export interface Observation {
@@ -59,6 +61,8 @@ export const conditionOf = (word: string, checks: readonly PlannedCheck[]): Cond
   if (word === 'provisioned') return { kind: 'provisioned', word }
   const state = clusterStates.find((known) => known === word)
   if (state !== undefined) return { kind: 'state', word: state }
+  const name = /^service:([^\s/]+)$/.exec(word)?.[1]
+  if (name !== undefined) return { kind: 'service', word, name }
   const planned = checks.find(({ check }) => check.id === word)
   return planned === undefined ? undefined : { kind: 'check', word, planned }
 }
@@ -67,12 +71,16 @@ export const conditionOf = (word: string, checks: readonly PlannedCheck[]): Cond
 export const needsOf = (conditions: readonly Condition[]): ReadonlySet<string> =>
   new Set([...foundationFacts, ...conditions.flatMap((condition) => factsFor(condition))].map(({ id }) => id))
 
+const serving: Condition = { kind: 'state', word: 'serving' }
+
 const factsFor = (condition: Condition): readonly FactDefinition<unknown>[] => {
   switch (condition.kind) {
     case 'provisioned':
       return cheapFacts
     case 'state':
       return condition.word === 'serving' ? [...lifecycleFacts, ...derivedFacts] : lifecycleFacts
+    case 'service':
+      return [...factsFor(serving), facts.adminApi, facts.services]
     case 'check':
       return [...cheapFacts, ...neededFacts([condition.planned.check])]
   }
@@ -91,6 +99,7 @@ export const judgeCondition = (condition: Condition, observation: Observation): 
   if (lifecycle.state === 'split' && condition.word !== 'split') {
     return { met: false, because: lifecycle.because, hopeless: `the cluster is split: ${lifecycle.because}` }
   }
+  if (condition.kind === 'service') return judgeService(condition.name, observation)
   if (
     isWithoutNodes(observation.snapshot) &&
     condition.kind !== 'check' &&
@@ -107,6 +116,27 @@ export const judgeCondition = (condition: Condition, observation: Observation): 
   }
 }
 
+const judgeService = (name: string, observation: Observation): ConditionOutcome => {
+  const cluster = judgeCondition(serving, observation)
+  if (!cluster.met) return cluster
+  const { snapshot } = observation
+  const services = factOf(snapshot, facts.services)
+  if (services.status === 'unavailable') {
+    const { code, message } = services.error
+    const because = `the services could not be read: ${message}${snapshot.adminUrl === undefined ? '; pass --admin-url' : ''}`
+    return { met: false, because, hopeless: code === 'RP4020' ? because : null }
+  }
+  const names = services.value.map((service) => service.name)
+  if (!names.includes(name)) {
+    const nearest = nearestWord(name, names)
+    const because = `${name} is not registered${nearest === null ? '' : `, but ${nearest} is`}`
+    return { met: false, because, hopeless: null }
+  }
+  const obstacle = whyIngressIsUnusable(snapshot)
+  const because = `${name} is registered${obstacle === null ? '' : `, but ${obstacle}`}`
+  return { met: obstacle === null, because, hopeless: null }
+}
+
 /** The Admin API shows no states. A query reads all partitions, so its result shows that the cluster serves. */
 const judgeWithoutNodes = (word: string, { snapshot, lifecycle }: Observation): ConditionOutcome => {
   if (word !== 'serving' && word !== 'provisioned')
@@ -115,7 +145,9 @@ const judgeWithoutNodes = (word: string, { snapshot, lifecycle }: Observation): 
       because: noFabricAddress,
       hopeless: `only the nodes show whether the cluster is ${word}; pass --address`,
     }
-  if (findEvidence(snapshot, lifecycle, lifecycle.outages) !== null)
+  const outage = word === 'serving' ? lifecycle.outages.find(({ kind }) => kind !== 'handler') : undefined
+  if (outage !== undefined) return { met: false, because: outage.problem, hopeless: null }
+  if (findEvidence(snapshot, lifecycle, []) !== null)
     return { met: true, because: 'all partitions answer a query of the Admin API', hopeless: null }
   const counts = factOf(snapshot, facts.invocations)
   const error = counts.status === 'unavailable' ? counts.error : undefined

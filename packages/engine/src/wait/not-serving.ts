@@ -1,5 +1,6 @@
-import { agree, factOf, facts, type Lifecycle, type Snapshot } from '@restate-preflight/core'
-import { outagesIn, waitingLeaders } from '@restate-preflight/core/host'
+import { agree, factOf, facts, type Lifecycle, type Snapshot, valueOf } from '@restate-preflight/core'
+import { wasExamined } from '@restate-preflight/core/helpers'
+import { isWithoutNodes, outagesIn, waitingLeaders } from '@restate-preflight/core/host'
 import { factsInDoubt, withDerivedFacts } from '../run/confirm/derived-facts.ts'
 import { doubtAboutWrites } from './recent-writes.ts'
 import { findEvidence, noEvidence } from '../report/evidence.ts'
@@ -38,8 +39,16 @@ export const whyCallsWait = (
   return factsInDoubt(compared).length > 0 ? 'records are waiting, and have not been seen to move yet' : null
 }
 
+/** Why the configured ingress could not be tried; null if it could, or if none is configured. A proxy that asks for a token has answered. */
+export const whyIngressIsUnusable = (snapshot: Snapshot): string | null => {
+  const ingress = valueOf(snapshot, facts.probes)?.ingresses.find(({ node }) => node === null)
+  if (ingress?.error == null || wasExamined(ingress)) return null
+  return ingress.error.code === 'RP2403' ? null : ingress.error.message
+}
+
 /** What a cluster that serves was not seen to do, in sentences. */
 export const caveatsOfServing = (snapshot: Snapshot, lifecycle: Lifecycle): readonly string[] => {
+  if (isWithoutNodes(snapshot) && valueOf(snapshot, facts.probes) === undefined) return []
   const { scope } = examineCalls({ snapshot, lifecycle, checks: [] })
   const calls = scope.status === 'examined' ? scope.leftOut : `Calls were not tried, because ${scope.reason}.`
   return [calls, unreadText(snapshot)].filter((text) => text != null)

@@ -1,5 +1,10 @@
-import { defineCheck, facts, type Snapshot } from '@restate-preflight/core'
-import { clusterBuilder, unprovisionedBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { clusterSubject, defineCheck, facts, type Snapshot } from '@restate-preflight/core'
+import {
+  clusterBuilder,
+  service,
+  unprovisionedBuilder,
+  type ClusterBuilder,
+} from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { applied, makesProgress } from '../../test/leaders.ts'
 import type { PlannedCheck } from '../select/plan.ts'
@@ -353,5 +358,26 @@ describe('waiting', () => {
     expect(requests.map(({ needs }) => needs.has(facts.stored.id))).toEqual([false, false, false, true])
     // Without the views of the admin nodes, a cluster without leaders would be called serving.
     expect(requests.map(({ needs }) => needs.has(facts.clusterState.id))).toEqual(Array(4).fill(true))
+  })
+})
+
+describe('a wait for a service', () => {
+  const withCart = (builder = clusterBuilder()) => builder.set(facts.services, [service()])
+
+  it('ends when the service is registered and the cluster serves', async () => {
+    const reads = [clusterBuilder().set(facts.services, []), withCart(degraded()), withCart()]
+    expect(await wait(reads, ['service:Cart'])).toMatchObject({ end: 'met', polls: 3 })
+  })
+
+  it('names a similar service', async () => {
+    expect((await wait([withCart()], ['service:cart'])).reason).toContain(
+      'cart is not registered, but Cart is',
+    )
+  })
+
+  it('gives up if the token is refused', async () => {
+    expect(
+      (await wait([clusterBuilder().lose(facts.services, clusterSubject, 'RP4020')], ['service:Cart'])).end,
+    ).toBe('hopeless')
   })
 })

@@ -3,7 +3,6 @@ import {
   canFollow,
   clusterStateTable,
   instantOf,
-  isWithoutNodes,
   lifecycleOf,
   secondsText,
   stageReached,
@@ -99,7 +98,7 @@ const decideWait =
       const unchangedMs = nowMs - watched.changedMs
       const outcome = outcomeOf(end, seen, conditions, { startedMs, nowMs, unchangedMs })
       const isServing =
-        outcome.met && !isWithoutNodes(seen.snapshot) && conditions.some(({ word }) => word === 'serving')
+        outcome.met && conditions.some(({ kind, word }) => word === 'serving' || kind === 'service')
       const notes = isServing ? caveatsOfServing(seen.snapshot, seen.lifecycle) : []
       return done({
         outcome: { ...outcome, ...(notes.length > 0 && { notes }), polls, rpcs, timeline },
