@@ -25,6 +25,7 @@ import { binary, fixture, preflight } from '../src/preflight.ts'
 import { program } from '../src/program.ts'
 
 const shellcheck = program('ShellCheck', 'shellcheck')
+const busybox = program('BusyBox', 'busybox')
 const resources = new AsyncDisposableStack()
 afterAll(() => resources.disposeAsync())
 const cluster = resources.use(await startCluster({ driver: 'processes', nodes: 1 }))
@@ -353,6 +354,64 @@ describe.concurrent('the rollback', () => {
     await allAre(calls, succeeded)
     for (const call of calls)
       expect(await (await fetch(`${ingressUrl}/restate/invocation/${call}/output`)).json()).toBe(1)
+  })
+
+  it.for(['steps', 'script'])('leaves healthy calls alone if BusyBox runs the %s', async (way, { skip }) => {
+    if (busybox.skip !== undefined) return skip(busybox.skip)
+    const name = `Alpine_${way}`
+    const [approvals, paid] = [new Set<string>(), new Set<string>()]
+    const shop = (isRelease: boolean) =>
+      object({
+        name,
+        options: { inactivityTimeout: 1_000 },
+        handlers: {
+          // A read of state pins the call, but is not a step.
+          add: async (context: ObjectContext) => {
+            await context.get('items')
+            if (isRelease) throw new TypeError('no price list')
+            return 1
+          },
+          join: async (context: ObjectContext) => {
+            const { id, promise } = context.awakeable()
+            await context.run('ask', () => void approvals.add(id))
+            await promise
+            if (isRelease) await context.run('pay', () => void paid.add(id))
+          },
+        },
+      })
+    const sendToKeys = (handler: string) =>
+      Promise.all([1, 2, 3, 4, 5, 6].map((key) => developer.send(`${name}/${handler}${key}/${handler}`)))
+    await release(shop(false))
+    await callOften(`${name}/first/add`)
+    await release(shop(true))
+    const [failing, healthy] = [await sendToKeys('add'), await sendToKeys('join')]
+    await allAre(healthy, "status = 'suspended'")
+    const { stdout } = await preflight([
+      'verify',
+      name,
+      '--admin-url',
+      adminUrl,
+      '-o',
+      'json',
+      '-o',
+      `sh=${name}.sh`,
+    ])
+
+    const cwd = fixture(name)
+    await mkdir(cwd)
+    await execa(busybox.path, ['--install', '-s', cwd])
+    const PATH = [cwd, ...[binary(), restateBinary(), process.execPath].map(dirname)].join(':')
+    const alpine = execa({ cwd, env: { PATH, HOME: cwd, CI: 'true' }, extendEnv: false, stdin: 'ignore' })
+    if (way === 'script') await alpine`sh ../${name}.sh --move-all`
+    else {
+      const { nextSteps } = JSON.parse(stdout) as { nextSteps: { command?: string }[] }
+      for (const { command = ':' } of nextSteps) await alpine({ reject: false })`sh -c ${command}`
+    }
+    await allAre(failing, succeeded)
+    for (const id of approvals)
+      await fetch(`${ingressUrl}/restate/awakeables/${id}/resolve`, { method: 'POST', body: '1' })
+    await allAre(healthy, succeeded)
+    expect(paid.size).toBe(healthy.length)
   })
 
   it('lets a retired service be removed as advised', async () => {

@@ -60,7 +60,7 @@ export const rollBack = async (
 const unconditional = (commands: readonly string[]): readonly string[] => {
   let isWanted = true
   return commands.filter((command) => {
-    const continues = /(<|-Fxf) calls\.txt/.test(command)
+    const continues = /(<|-f) calls\.txt/.test(command)
     const moves = /calls\.txt|--deployment latest/.test(command)
     if (!continues) isWanted = !moves || command.includes('--without-steps')
     return isWanted

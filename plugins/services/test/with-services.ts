@@ -77,7 +77,7 @@ export const changing = (change: CallChange, calls: CallSelection): string =>
 /** The commands that pause the calls, list them again with these flags, move them, and resume them. */
 export const moving = (calls: CallQuery, flags: string): readonly string[] => [
   changing('pause', calls),
-  `restate-preflight calls Cart/add --deployment dp_0 ${flags} --ids | grep -Fxf calls.txt | ${each} resume --deployment latest`,
+  `restate-preflight calls Cart/add --deployment dp_0 ${flags} --ids | grep -Fx -e none -f calls.txt | ${each} resume --deployment latest`,
   `${each} resume < calls.txt`,
 ]
 

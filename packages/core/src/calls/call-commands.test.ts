@@ -28,7 +28,7 @@ describe('changeCalls', () => {
   it('finds calls again after their pause', () => {
     expect(commandText(changeCalls('pause', { places: [add] }))).toContain('| tee calls.txt |')
     expect(commandText(changeCalls('resume', { places: [add], idleSeconds: 5, afterPause: true }))).toBe(
-      `${listed} --status paused,suspended --ids | grep -Fxf calls.txt | ${each} resume`,
+      `${listed} --status paused,suspended --ids | grep -Fx -e none -f calls.txt | ${each} resume`,
     )
   })
 

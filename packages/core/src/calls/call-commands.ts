@@ -32,7 +32,10 @@ export const saveAndChange = (change: CallChange, list: Command): Command => ({
 export const changeSaved = (change: CallChange, list?: Command): Command =>
   list === undefined
     ? { ...changeEach(change), inputFile: idFile }
-    : { ...changeEach(change), input: { program: 'grep', args: ['-Fxf', idFile], input: list } }
+    : { ...changeEach(change), input: { program: 'grep', args: onlySaved, input: list } }
+
+/** Without any pattern, the grep of BusyBox lets every line pass. So it gets one that matches no ID, in case the file is empty. */
+const onlySaved = ['-Fx', '-e', 'none', '-f', idFile]
 
 const wordsOf = (change: CallChange): readonly string[] =>
   typeof change === 'string'

@@ -13,7 +13,7 @@ const commandsOf = (steps: readonly ActionDraft[]) => steps.flatMap((step) => to
 
 const moveOfAll = [
   `${listed} --failing --ids | tee calls.txt | ${each} pause`,
-  `${listed} --status paused,suspended --ids | grep -Fxf calls.txt | ${each} resume --deployment latest`,
+  `${listed} --status paused,suspended --ids | grep -Fx -e none -f calls.txt | ${each} resume --deployment latest`,
   `${each} resume < calls.txt`,
   'restate-preflight calls Cart/add --failing --ids',
 ]
@@ -48,7 +48,7 @@ describe('stepsToMoveSafely', () => {
   it('reads the journals again after the pause, and spares running attempts', () => {
     expect(commandsOf(stepsToMoveSafely('the 3 calls', failing, '1.8.1'))).toEqual([
       `${listed} --failing --status backing-off,paused,ready --without-steps --ids | tee calls.txt | ${each} pause`,
-      `${listed} --status paused --without-steps --ids | grep -Fxf calls.txt | ${each} resume --deployment latest`,
+      `${listed} --status paused --without-steps --ids | grep -Fx -e none -f calls.txt | ${each} resume --deployment latest`,
       `${each} resume < calls.txt`,
       ...moveOfAll,
     ])

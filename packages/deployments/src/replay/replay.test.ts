@@ -199,7 +199,7 @@ describe('the commands that move calls', () => {
     expect(await commands([fitting, broken, { ...fitting, isInvoked: true }])).toEqual([
       wait,
       `${listed} | tee calls.txt | xargs -rn1 -P4 restate -y invocations pause`,
-      `${listed} | grep -Fxf calls.txt | xargs -rn1 -P4 restate -y invocations resume --deployment dp_2`,
+      `${listed} | grep -Fx -e none -f calls.txt | xargs -rn1 -P4 restate -y invocations resume --deployment dp_2`,
       'xargs -rn1 -P4 restate -y invocations resume < calls.txt',
     ])
   })
