@@ -63,6 +63,7 @@ const ways: Readonly<Record<string, readonly [variables: Texts, files: Texts]>> 
   'a .env file': [{}, { '.env': 'RESTATE_ADMIN_URL=http://127.0.0.3:9070\nRESTATE_AUTH_TOKEN=of-file' }],
   'a variable twice in .env': [{}, { '.env': `${urlLine(3)}\n${urlLine(2)}\n` }],
   'an invalid line in .env': [{}, { ...prod, '.env': `GREETING=hello world\n${urlLine(3)}\n` }],
+  'an open quote in .env': [{}, { ...prod, '.env': `A=1  # it's\n${urlLine(3)}\n` }],
   'references in .env': [
     { NET: '127.0' },
     { '.env': `HOST=3\nRESTATE_HOST="\${NET}.0.\${HOST}" # qa\nHOST=2\nRESTATE_AUTH_TOKEN='$HOST'$HOST#1\n` },
@@ -143,14 +144,12 @@ note('commands', 'serve', await serving)
 
 for (const line of ['wait --for serving --timeout 2s', 'gate --wait 2s -- true', 'check -o nagios'])
   note('nodeDown', line, await run(line))
-const unclear = await shellWith({}, { '.env': `A=1  # it's\n${urlLine(3)}\n` })
 
 const portOf = (url: string) => new URL(url).port
 const relay = createRelay((socket) =>
   pipeline(socket, connect(Number(portOf(node.address)), '127.0.0.1'), socket, () => undefined),
 )
 await once(relay.unref().listen(5122, '127.0.0.1'), 'listening')
-note('local', 'unclear .env', await unclear(gate))
 note('local', 'both work', await run(gate))
 const ofNodes = 'gate health/node-alive -- true'
 note('local', 'both answer', await run(ofNodes))

@@ -23,7 +23,7 @@ describe.skipIf(skippedFor(whyNoCuts()))('if no cluster is named', () => {
   }, 400_000)
 
   it("check reads the same cluster as Restate's CLI, with the same token", () => {
-    expect(Object.keys(seen.restate)).toHaveLength(16)
+    expect(Object.keys(seen.restate)).toHaveLength(17)
     for (const [way, { reached, text }] of Object.entries(seen.restate)) {
       expect.soft(reached, `${way}: ${text}`).not.toBe('')
       expect.soft(seen.check[way], way).toMatchObject({ exitCode: 0, reached })
@@ -47,7 +47,6 @@ describe.skipIf(skippedFor(whyNoCuts()))('if no cluster is named', () => {
 
   it('a local node is still read, and the gate needs both clusters', () => {
     expect(seen.local).toMatchObject({
-      'unclear .env': { exitCode: 2, reached: '', text: containing('line 1 is unclear') },
       'both work': { exitCode: 0, reached: prod },
       'both answer': { exitCode: 0, reached: prod },
       'gate health/node-alive -- true': {

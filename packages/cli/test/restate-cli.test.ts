@@ -105,15 +105,13 @@ describe('a command about deployments', () => {
     ["KEY=\"1\nRESTATE_HOST=b\n\"\nRESTATE_HOST='a' # it's ours\n", 'a'],
     ['RESTATE_HOST=a\nB="open\n', 'a'],
     ['GREETING=hello world\nRESTATE_HOST=a\n', '127.0.0.1'],
+    ['DB_PASSWORD=pa$$word\nRESTATE_HOST=a${DB_PASSWORD}\n', 'apa'],
+    ["DIR='C:\\app'\nPRICE=5$\nRESTATE_HOST=a$constructor\n", 'a'],
+    ['A=1\nPASSWORD="s3cret$A"\nRESTATE_HOST=a\n', '127.0.0.1'],
+    ["A=1  # it's\nRESTATE_HOST=a\n", '127.0.0.1'],
     ['debug\nRESTATE_HOST=a\n', '127.0.0.1'],
   ])('reads the .env file %j as the CLI does', (text, host) => {
     expect(settingsIn(shellWith({}, { '.env': text })).adminUrl).toBe(`http://${host}:9070`)
-  })
-
-  it('refuses a .env file if a line that selects the cluster may be read differently', () => {
-    const text = 'A=1\nPASSWORD="s3cret$A"\nRESTATE_HOST=a\n'
-    expect(() => settingsIn(shellWith({}, { '.env': text }))).toThrow(/^(?!.*s3cret).*line 2 is unclear/)
-    expect(settingsIn(shellWith({ RESTATE_HOST: 'b' }, { '.env': text })).adminUrl).toBe('http://b:9070')
   })
 
   it('refuses an environment without a URL', () => {

@@ -1,60 +1,74 @@
 /**
- * Reads a `.env` file as Restate's CLI does, which uses the crate dotenvy. `parseEnv` of Node.js has other rules.
+ * Reads a `.env` file as Restate's CLI does, which uses the crate dotenvy 0.15. `parseEnv` of Node.js has other rules.
  * @packageDocumentation
  */
 
+import { isUtf8 } from 'node:buffer'
+
 type Variables = Readonly<Record<string, string | undefined>>
 
-export interface Dotenv {
-  readonly variables: Variables
-  /** The text from the first line whose effect on the CLI is not known. Null if there is no such line. */
-  readonly unread: { readonly line: number; readonly text: string } | null
-}
-
 /** Adds the variables of a file to those of the process. The first value of a name counts, and an invalid line ends the file. */
-export const readDotenv = (text: string, ofProcess: Variables): Dotenv => {
-  const variables: Record<string, string | undefined> = { ...ofProcess }
-  let position = 0
-  while (position < text.length) {
-    const rest = text.slice(position)
-    const entry = entryPattern.exec(rest)
-    if (entry === null && invalidPattern.test(rest)) break
-    if (entry === null || /[\0\ufffd]/.test(entry[0]))
-      return { variables, unread: { line: text.slice(0, position).split('\n').length, text: rest } }
-    const { name, value = '' } = entry.groups ?? {}
-    if (name !== undefined) variables[name] ??= valueOf(value, variables)
-    position += entry[0].length
+export const readDotenv = (bytes: Buffer, ofProcess: Variables): Variables => {
+  const variables = new Map(Object.entries(ofProcess))
+  for (const [, line = ''] of decodeValidLines(bytes).matchAll(logicalLine)) {
+    if (line.trim() === '') continue
+    const [, name, written = ''] = assignment.exec(line.trim()) ?? []
+    const value = written.startsWith('#') ? '' : valueOf(written, variables)
+    if (name === undefined || value === null) break
+    variables.set(name, variables.get(name) ?? value)
   }
-  return { variables, unread: null }
+  return Object.fromEntries(variables)
 }
 
-const head = String.raw`[ \t]*(?:export[ \t]+)?(?<name>[A-Za-z_][\w.]*)[ \t]*=[ \t]*`
-const plain = String.raw`[^\s'"\\$]`
-const escape = String.raw`\\[\\'"$ n]`
-/** Without braces, a name ends at an underscore, and a quote or a space after it loses its meaning. */
-const reference = String.raw`\$\{[\w:./-]*\}|\$[A-Za-z\d]+(?![A-Za-z\d'"\\ \t\u0080-\uffff])`
-const singleQuoted = String.raw`'[^'\\]*'`
-const doubleQuoted = String.raw`"(?:[^"\\$]|${escape}|${reference})*"`
-const value = `(?!#)(?:${plain}|${escape}|${reference}|${singleQuoted}|${doubleQuoted})+`
-/** After several spaces, a quote in a comment can continue in the next line. */
-const comment = String.raw`(?<![ \t]) #[^\n]*|(?<=[ \t=])#[^\n'"\\]*`
+/** The lines before the first one that is not UTF-8. */
+const decodeValidLines = (bytes: Buffer): string => {
+  let length = 0
+  while (length < bytes.length) {
+    const end = bytes.indexOf('\n', length) + 1 || bytes.length
+    if (!isUtf8(bytes.subarray(length, end))) break
+    length = end
+  }
+  return new TextDecoder().decode(bytes.subarray(0, length))
+}
 
-/** An assignment, a comment or an empty line, in a form whose meaning is certain. */
-const entryPattern = new RegExp(
-  String.raw`^(?:[ \t]*(?:#[^\n]*)?|${head}(?<value>${value})?[ \t]*(?:${comment})?)(?:\r?\n|(?<!\s)$)`,
+const blank = String.raw`[^\S\r\n]`
+const linePart = [
+  String.raw`\\(?:[^\n]|(?=\n))`,
+  String.raw`"(?:\\[^]|[^"\\])*"`,
+  String.raw`'(?:\\[^]|[^'\\])*'`,
+  // Blanks are taken in pairs. After an even number of them, the quotes in a comment still count.
+  String.raw`${blank}(?:[^#\\"'\n]|(?=[\\"'\n]))`,
+  String.raw`[^\s\\"']|\r`,
+].join('|')
+
+/** A comment, or a line that goes on while a quote is open. */
+const logicalLine = new RegExp(
+  String.raw`(?:[^\S\n]*#[^\n]*|((?:${linePart})*)(?:${blank}#[^\n]*)?)(?:\n|$)`,
+  'gy',
 )
 
-/** A line without an equals sign, or a value of several words without quotes. */
-const invalidPattern = new RegExp(String.raw`^(?:[ \t]*\w[^=\n]*(?:\n|$)|${head}(?!#)${plain}+[ \t]+[^\s#])`)
+const assignment = /^(?:export\s+)?([A-Za-z_][\w.]*)\s*=\s*([^]*)$/
 
-const valueOf = (written: string, variables: Variables): string =>
-  written.replaceAll(new RegExp(`${singleQuoted}|${doubleQuoted}|${escape}|${reference}`, 'g'), (part) => {
-    if (part.startsWith("'")) return part.slice(1, -1)
-    return expanded(part.startsWith('"') ? part.slice(1, -1) : part, variables)
-  })
+/** Without braces, a name ends at an underscore, and a quote or a space after it loses its meaning. */
+const reference = String.raw`\$\{(?<braced>[^}]*)\}|\$(?!\{)(?<bare>[\p{Alphabetic}\p{N}]*)(?<next>[^$]?)`
+const anywhere = String.raw`${reference}|\\(?<escaped>[\\'"$ n]|$)|"`
+const inQuotes = new RegExp(String.raw`^(?:${anywhere}|(?<plain>[^$\\"]+))`, 'u')
+const outsideQuotes = new RegExp(
+  String.raw`^(?:${anywhere}|(?<plain>[^$\\"' \t]+)|'(?<literal>[^']*)'|[ \t]+#[^]*)`,
+  'u',
+)
 
-const expanded = (text: string, variables: Variables): string =>
-  text.replaceAll(new RegExp(`${escape}|${reference}`, 'g'), (part) => {
-    if (part.startsWith('$')) return variables[part.replaceAll(/[${}]/g, '')] ?? ''
-    return part === '\\n' ? '\n' : part.slice(1)
-  })
+/** Null if the value is invalid. */
+const valueOf = (written: string, variables: ReadonlyMap<string, string | undefined>): string | null => {
+  let [rest, value, isQuoted] = [written, '', false]
+  while (rest !== '') {
+    const part = (isQuoted ? inQuotes : outsideQuotes).exec(rest)
+    if (part === null) return null
+    const { braced, bare, next, escaped, plain, literal } = part.groups ?? {}
+    if (part[0] === '"') isQuoted = !isQuoted
+    value += variables.get(braced ?? bare ?? '') ?? ''
+    value += escaped === 'n' ? '\n' : (escaped ?? next ?? plain ?? literal ?? '')
+    rest = rest.slice(part[0].length)
+  }
+  return isQuoted ? null : value
+}

@@ -5,7 +5,7 @@
 
 import { readFileSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { basename, dirname, join, resolve } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
 import { codeOf, fileProblem } from '@restate-preflight/core/host'
 import { getStaticTOMLValue, ParseError, parseTOML } from 'toml-eslint-parser'
@@ -88,28 +88,17 @@ export const adminUrlIn = (env: Shell['env']): string | undefined => {
 
 const localUrl = 'http://127.0.0.1:9070'
 
-/** Whether the CLI may well use a cluster despite this error of `restateCliIn`. After the other errors, it fails too. */
-export const isAboutDotenv = ({ target }: PreflightError): boolean => basename(target ?? '') === '.env'
-
 /** Variables of the process have priority over those in `.env`. Empty ones are left out. */
 const variablesIn = ({ env, cwd }: Shell): Shell['env'] => {
-  const { file = '', text = '' } = nearestDotenv(cwd) ?? {}
-  const { variables, unread } = readDotenv(text, env)
-  const unreadNames = unread?.text.replaceAll(/^\s*#.*/gm, '').match(selectingNames) ?? []
-  if (unread !== null && unreadNames.some((name) => variables[name] === undefined))
-    throw unusable(file, `the meaning of line ${unread.line} is unclear. Simplify its quotes and its comment`)
+  const variables = readDotenv(nearestDotenv(cwd) ?? Buffer.alloc(0), env)
   return Object.fromEntries(Object.entries(variables).filter(([, value]) => (value ?? '') !== ''))
 }
 
-const selectingNames =
-  /\bRESTATE_(?:ADMIN_URL|AUTH_TOKEN|CLI_CONFIG(?:_HOME)?|ENVIRONMENT|HOST(?:_SCHEME)?)\b/g
-
 /** The CLI ignores a `.env` file that it cannot read. */
-const nearestDotenv = (folder: string): { readonly file: string; readonly text: string } | undefined => {
+const nearestDotenv = (folder: string): Buffer | undefined => {
   try {
-    const file = join(folder, '.env')
-    const text = textOf(file)
-    if (text !== undefined) return { file, text }
+    const bytes = bytesOf(join(folder, '.env'))
+    if (bytes !== undefined) return bytes
     return dirname(folder) === folder ? undefined : nearestDotenv(dirname(folder))
   } catch {
     return undefined
@@ -130,14 +119,19 @@ const tablesOf = (file: string): Readonly<Record<string, unknown>> => {
   }
 }
 
+const textOf = (file: string): string | undefined =>
+  bytesOf(file)
+    ?.toString()
+    .replace(/^\ufeff/, '')
+
 const maxBytes = 1_048_576
 
 /** Undefined if there is no such file. */
-const textOf = (file: string): string | undefined => {
+const bytesOf = (file: string): Buffer | undefined => {
   try {
     const status = statSync(file)
     if (!status.isFile()) return undefined
-    if (status.size <= maxBytes) return readFileSync(file, 'utf8').replace(/^\ufeff/, '')
+    if (status.size <= maxBytes) return readFileSync(file)
   } catch (error) {
     if (['ENOENT', 'ENOTDIR'].includes(codeOf(error))) return undefined
     throw unusable(file, fileProblem(error))

@@ -7,7 +7,6 @@ import type { Plan } from '@restate-preflight/engine'
 import { printable } from '@restate-preflight/reporters/formats'
 import { ownShell } from './admin-token.ts'
 import { forDeployments, ofRestateCli, unlessNamed } from './for-deployments.ts'
-import { isAboutDotenv } from './restate-cli.ts'
 
 /** The settings for the cluster that a command reads. */
 export interface ChosenSettings extends Settings {
@@ -114,7 +113,7 @@ const clusterOfCli = (settings: Settings): Settings | null => {
     const ofCli = forDeployments(settings, ownShell())
     return ofCli === settings ? null : ofCli
   } catch (error) {
-    if (!PreflightError.is(error) || isAboutDotenv(error)) throw error
+    if (!PreflightError.is(error)) throw error
     notify(`Reading ${localNode}. ${error.message}`)
     return null
   }
