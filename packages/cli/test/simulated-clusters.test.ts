@@ -13,8 +13,8 @@ describe('a simulated cluster', () => {
   it.each([
     ['1.8.1', 1, [], [noSnapshots]],
     ['1.7.12', 1, [], [noSnapshots]],
-    // It reports neither memory pools nor settings.
-    ['1.6.2', 0.99, ['health/memory-pools-have-room'], []],
+    // It reports no settings.
+    ['1.6.2', 1, [], []],
   ] as const)('of %s is healthy', async (version, coverage, unknown, infos) => {
     await using cluster = await simulate({ startsAt, version })
     const { report } = await checkSimulated(cluster, { costly: true })

@@ -78,6 +78,8 @@ export type Ability =
   | 'leadership-policy'
   /** The table `loglet_workers`. */
   | 'loglet-table'
+  /** The metrics show the memory pools. */
+  | 'memory-pools'
   /** Epoch metadata has a placement policy, which `restatectl partitions placement` sets. Older servers drop it. */
   | 'placement-policy'
   /** `sys_journal` has the bytes of each entry. */

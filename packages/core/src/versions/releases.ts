@@ -70,6 +70,7 @@ export const releases: readonly Release[] = [
       'id-tokens',
       'leadership-policy',
       'loglet-table',
+      'memory-pools',
       'raw-journals',
       'scheduler',
       'separate-databases',

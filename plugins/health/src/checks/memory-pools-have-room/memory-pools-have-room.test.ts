@@ -40,5 +40,6 @@ checkTester(memoryPoolsHaveRoom, {
       ],
     },
   ],
-  unknown: [{ name: 'a version that exports no pools', snapshot: withPools(null), targets: ['N2'] }],
+  skipped: [{ name: 'Restate 1.6', snapshot: clusterBuilder({ version: '1.6.2' }) }],
+  unknown: [{ name: 'a node that exports no pools', snapshot: withPools(null), targets: ['N2'] }],
 })

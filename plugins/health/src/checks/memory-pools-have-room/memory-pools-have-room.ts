@@ -1,4 +1,5 @@
 import { defineCheck, facts } from '@restate-preflight/core'
+import { versionsWith } from '@restate-preflight/core/helpers'
 import { answeredValue } from '../../silence.ts'
 
 export const memoryPoolsHaveRoom = defineCheck({
@@ -9,6 +10,7 @@ export const memoryPoolsHaveRoom = defineCheck({
   per: 'node',
   facts: { ident: facts.ident, metrics: facts.metrics },
   absence: { reported: ['ident'] },
+  applies: { restate: versionsWith('memory-pools') },
   settleMs: 6_000,
   required: false,
   options: {
