@@ -183,6 +183,7 @@ export { collectedAt, ofCluster, withFacts } from './snapshot/with-facts.ts'
 export { firstWith, releasesBetween } from './versions/lookup.ts'
 export type { Migration, Release, SettingChange } from './versions/release.ts'
 export { acceptedProtocols } from './versions/service-protocol.ts'
+export { areUploadsInDoubt } from './members/uploads.ts'
 export { storedCalls, type StoredCalls } from './versions/stored-calls.ts'
 export {
   beforeStep,

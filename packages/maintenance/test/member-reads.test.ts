@@ -24,6 +24,7 @@ const running = (shape: MembersShape, restartsAtMs = Infinity) => {
         facts.metrics,
         ({ recentWrites: _, ...all }) => ({
           ...all,
+          uploads: { succeeded: 9, failed: 1 },
           timings: { fsync, reads, writes },
           ...(recentWrites && { recentWrites }),
         }),
@@ -61,6 +62,15 @@ it.each<[string, MembersShape, string, number]>([
   const { source, clock } = running(shape)
   const snapshot = await withMemberReads(source, clock).collect(request)
   expect([membersIn(snapshot).members[2]?.state, clock.now()]).toEqual([state, ms])
+})
+
+it.each([
+  [false, 2_000],
+  [true, 8_000],
+])('waits after an old failed upload only if it watches uploads: %s', async (watchesUploads, ms) => {
+  const { source, clock } = running({})
+  await withMemberReads(source, clock, { watchesUploads }).collect(request)
+  expect(clock.now()).toBe(ms)
 })
 
 it('counts the pauses in the duration of a run', async () => {

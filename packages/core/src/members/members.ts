@@ -9,14 +9,13 @@ import type { Member, MemberRead, Slowness } from '../model/index.ts'
 import { intervalsIn, meanMs, samplesIn, seriesOf } from './intervals.ts'
 import { isMeasured, judgeDisks, judgeLinks, type Pace, type ReadNode, standsOut } from './paces.ts'
 import { memberThresholds as limits } from './thresholds.ts'
-import { mayFailUploads } from './uploads.ts'
 
 /** What the reads of `facts.memberReads` show. */
 export interface Members {
   readonly members: readonly Member[]
   /** The time of the fastest node, if all are equally slow. That makes none of them weak. */
   readonly allSlow: Slowness | null
-  /** Whether another read can give the first figures, or can confirm that a member is slow or stuck, or that its uploads fail. */
+  /** Whether another read can give the first figures, or can confirm that a member is slow or stuck. */
   readonly needsRead: boolean
 }
 
@@ -36,7 +35,6 @@ export const membersOf: (reads: readonly MemberRead[]) => Members = derived(
       needsRead:
         (reads.length === 1 && nodes.some(({ now }) => (now.fsync ?? now.reads) !== null)) ||
         [...disks, ...links].includes('suspect') ||
-        nodes.some(({ series }) => mayFailUploads(series)) ||
         nodes.some(
           (node, index) =>
             progressOf(node, reads) === 'suspect' || (!standsOut(disks[index]) && mayHang(node, nodes)),

@@ -20,7 +20,7 @@ export const memberThresholds = {
   stuckMs: 7_000,
   /** A disk may hang if it ends no fsync while a peer ends this many. Idle nodes sync about once in 10 s. */
   busyFsyncs: 5,
-  /** Restate repeats a failed upload of a snapshot within seconds. Fewer failures in a row can be a hiccup of the object store. */
+  /** Restate repeats a failed upload of a snapshot within 10 s. Fewer failures since the start of a node can be a hiccup of the object store. */
   failedUploads: 3,
   /** etcd warns at four leader changes in 15 minutes. */
   elections: 4,

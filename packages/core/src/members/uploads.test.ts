@@ -13,7 +13,7 @@ it.each([
   ['an upload has succeeded since', [...times(1, [4, 4]), ...times(1, [5, 4])], false],
   ['enough uploads have failed', [...times(1, [4, 4]), ...times(1, [4, 7])], false],
   ['the failures are older than many reads', times(5, [4, 4]), false],
-  ['an upload has just failed after many reads', [...times(5, [4, 4]), ...times(1, [4, 5])], true],
+  ['a second upload has just failed after many reads', [...times(5, [4, 1]), ...times(1, [4, 2])], true],
 ] as const)('decides about a further read if %s', (_, counts, isNeeded) => {
   expect(mayFailUploads(seriesWith(counts))).toBe(isNeeded)
 })

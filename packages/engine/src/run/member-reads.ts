@@ -1,6 +1,13 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { membersOf } from '@restate-preflight/core/helpers'
-import { collectedAt, lifecycleOf, memberReadOf, ofCluster, withFacts } from '@restate-preflight/core/host'
+import {
+  areUploadsInDoubt,
+  collectedAt,
+  lifecycleOf,
+  memberReadOf,
+  ofCluster,
+  withFacts,
+} from '@restate-preflight/core/host'
 import type { Member, MemberRead } from '@restate-preflight/core/model'
 import type { Clock } from '../clock.ts'
 import { silentNodes } from './sightings.ts'
@@ -21,6 +28,8 @@ export type KnownMember = Pick<Member, 'node' | 'slowness'>
 interface MemberOptions {
   /** Whether the series begins with that of the previous run. */
   readonly continues?: boolean | undefined
+  /** Whether to wait for the next attempt after a failed upload of a snapshot. The counter of failures never falls. */
+  readonly watchesUploads?: boolean | undefined
   readonly weakMembers?: readonly KnownMember[] | undefined
   /** Whether the first snapshot is enough without a measurement. Later ones are always measured. */
   readonly isDecided?: ((snapshot: Snapshot) => boolean) | undefined
@@ -33,7 +42,7 @@ interface MemberOptions {
 export const withMemberReads = (
   source: SnapshotSource,
   clock: Clock,
-  { continues, weakMembers = [], isDecided }: MemberOptions = {},
+  { continues, watchesUploads = false, weakMembers = [], isDecided }: MemberOptions = {},
 ): SnapshotSource => {
   if (!source.live) return source
   let reads: readonly MemberRead[] = []
@@ -69,7 +78,7 @@ export const withMemberReads = (
     while (
       isNeeded &&
       pauses < maxPauses &&
-      membersOf(reads).needsRead &&
+      (membersOf(reads).needsRead || (watchesUploads && areUploadsInDoubt(reads))) &&
       isStoreRead(snapshot) &&
       !request.signal.aborted
     ) {

@@ -26,8 +26,11 @@ const run = (input: RunInput): Promise<RunResult> => {
     input.untilPassed === undefined
       ? decideReport(input)
       : untilPassed(() => decideReport(input), input.untilPassed.attemptMs)
+  const watchesUploads = input.plan.planned.some(
+    ({ check }) => check.tags.includes('snapshots') && neededFacts([check]).includes(facts.memberReads),
+  )
   return drive<RunResult, RunProgress | NotPassed>(decide, {
-    source: withMemberReads(source, clock, { continues: input.isFrequent }),
+    source: withMemberReads(source, clock, { continues: input.isFrequent, watchesUploads }),
     clock,
     signal,
     onProgress: (progress) => show(progress, input),

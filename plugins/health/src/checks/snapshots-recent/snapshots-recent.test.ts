@@ -58,6 +58,7 @@ checkTester(snapshotsRecent, {
   passes: [
     { name: 'uploads that failed long ago', snapshot: withUploads([9, 250], [9, 250]) },
     { name: 'uploads that succeed again', snapshot: withUploads([4, 240], [4, 250], [5, 251]) },
+    { name: 'one failure long after an incident', snapshot: withUploads([9, 250], [9, 251], [10, 251]) },
     { name: 'a hiccup of the object store', snapshot: withUploads([4, 0], [4, 2], [4, 2]) },
     { name: 'workers without a snapshot destination', snapshot: clusterBuilder() },
     {
@@ -103,6 +104,11 @@ checkTester(snapshotsRecent, {
     },
   ],
   finds: [
+    {
+      name: 'the rare attempts of one partition',
+      snapshot: withUploads([4, 7], [4, 7], [4, 8]),
+      findings: failing,
+    },
     { name: 'uploads that keep failing', snapshot: withUploads([4, 246], [4, 250]), findings: failing },
     {
       name: 'uploads that keep failing on a version without the age',
