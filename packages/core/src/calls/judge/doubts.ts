@@ -85,9 +85,9 @@ export const findDoubt = (evidence: Evidence): CallDoubt | undefined => {
 
 /** Calls that stand in line behind the unanswered ones count too. Without a configured duration, nothing says that this is normal. */
 const hasNeverAnswered = (unanswered: readonly CallGroup[], evidence: Evidence): boolean => {
-  const { groups, limits, isDurationSet } = evidence
+  const { groups, limits, isDurationSet, inactivitySeconds = 0 } = evidence
   const countSilent = (own: readonly CallGroup[]): number =>
-    countOlder(own, 'started', Math.max(thresholds.silentSeconds, limits.seconds))
+    countOlder(own, 'started', Math.max(thresholds.silentSeconds, limits.seconds, inactivitySeconds))
   return (
     !isDurationSet &&
     groups.every((group) => isOpen(group) && group.deployment === null) &&

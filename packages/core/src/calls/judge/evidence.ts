@@ -12,6 +12,8 @@ export interface HandlerCalls {
   readonly groups: readonly CallGroup[]
   /** Missing if the handler is not known. */
   readonly kind?: Handler['kind'] | undefined
+  /** For how long the handler may send nothing, by its `inactivityTimeout`. */
+  readonly inactivitySeconds?: number | undefined
   readonly limits: CallLimits
   /** The age of the code under test; infinite if it is not known. */
   readonly releaseSeconds: number

@@ -109,6 +109,13 @@ checkTester(callsSucceed, {
     },
   ],
   finds: [
+    {
+      name: 'only a doubt about a first batch within its inactivity timeout',
+      snapshot: withGroups([12, 'running', [300, 200], { deployment: null }]).change(facts.services, (all) =>
+        all.map((one) => ({ ...one, inactivityTimeout: '15m' })),
+      ),
+      findings: [{ message: 'few-end', severity: 'medium' }],
+    },
     ...(
       [
         ['many-end-in-error', 'high', withGroups(working, [30, 'failed', [60, 1]])],
