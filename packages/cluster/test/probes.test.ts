@@ -80,6 +80,7 @@ describe('probes', () => {
   it.each([
     [401, [], 'RP2403'],
     [404, [], 'RP2402'],
+    [503, [0, 1], undefined],
     [504, [0, 1], undefined],
   ])('do not count the status %i as an answer', async (status, unanswered, code) => {
     using proxy = await serve(answering(status))
@@ -97,6 +98,23 @@ describe('probes', () => {
       refusedWith,
       error: null,
     })
+  })
+
+  it.concurrent.each<[string, (count: number) => number | null, number]>([
+    ['refuses a burst', (count) => (count === 2 ? 503 : 404), 0],
+    ['still refuses because of the last burst', (count) => (count === 1 || count > 4 ? 404 : 503), 0],
+    ['delays a burst', (count) => (count === 2 ? null : 404), 0],
+    ['has one dead backend of three', (count) => (count % 3 === 2 ? 503 : 404), 1],
+    ['has one silent backend of three', (count) => (count % 3 === 2 ? null : 404), 1],
+    ['refuses a burst in front of an outage', (count) => [200, 404, 503][count] ?? 504, 1],
+  ])('are repeated slowly if a proxy %s', async (_, statusOf, failed) => {
+    let count = 0
+    using proxy = await serve((_request, response) => {
+      const status = statusOf(count++)
+      if (status !== null) response.writeHead(status).end('invocation not found')
+    })
+    const { answered, unanswered } = await through(proxy.url)
+    expect([answered?.length, unanswered?.length]).toEqual([2 - failed, failed])
   })
 
   it('show nothing about the cluster if the port is closed', async () => {

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import { errorRecord, type ErrorRecord } from '@restate-preflight/core'
 import type { Passage } from '@restate-preflight/core/host'
 import type { IngressProbes } from '@restate-preflight/core/model'
@@ -7,6 +8,7 @@ import { endOfRun } from '../transport/session.ts'
 import type { Address } from '../address.ts'
 import type { IngressClient, IngressResponse } from './ingress-client.ts'
 import { invocationIdFor } from './invocation-id.ts'
+import { longestPauseMs, mayBeLimit, type Probe, repeatSlowly, type Result } from './slow-probes.ts'
 
 /** An open ingress, and what all its requests share. */
 export interface Ingress {
@@ -27,7 +29,12 @@ export type Results = Pick<IngressProbes, 'answered' | 'unanswered' | 'refusedWi
  * silence here is not caused by a partition.
  */
 export const greet = async (ingress: Ingress): Promise<Results | null> => {
-  const response = await ask(ingress, '/restate/health')
+  let response = await ask(ingress, '/restate/health')
+  // Earlier probes may have used up the limit of a proxy.
+  if (mayBeLimit(response)) {
+    await pause(ingress, longestPauseMs)
+    response = await ask(ingress, '/restate/health')
+  }
   // A proxy may forward only the path of the probes.
   if (response.kind === 'response') return response.status < 500 ? null : refused(response.status)
   const cause = await causeInPassage(ingress)
@@ -56,18 +63,26 @@ const forwardedTurnMs = 300
 
 /** Tries partitions through an ingress. `keys` are partition keys by partition ID. */
 export const probeThrough = async (ingress: Ingress, keys: ReadonlyMap<number, bigint>): Promise<Results> => {
+  const probe = async (id: number): Promise<Probe> => {
+    // Never `/attach`, which appends a command to the log even for an unknown ID.
+    const response = await ask(ingress, `/restate/invocation/${invocationIdFor(keys.get(id) ?? 0n)}/output`)
+    return { id, response, result: resultOf(response) }
+  }
   const limiter = createLimiter(lanes)
-  const results = await Promise.all(
-    [...keys].map(([id, key]) =>
-      limiter.run(async (leave) => {
+  const burst = await Promise.all(
+    [...keys.keys()].map((id) =>
+      limiter.run((leave) => {
         const yielding = setTimeout(leave, ingress.passage?.isForwarded === true ? forwardedTurnMs : turnMs)
-        // Never `/attach`, which appends a command to the log even for an unknown ID.
-        const response = await ask(ingress, `/restate/invocation/${invocationIdFor(key)}/output`)
-        clearTimeout(yielding)
-        return { id, response, result: resultOf(response) }
+        return probe(id).finally(() => clearTimeout(yielding))
       }),
     ),
   )
+  const mayQueue = ingress.isConfigured === true && burst.some(({ result }) => result === 'answered')
+  const repeated = await repeatSlowly(
+    burst.filter(({ response }) => mayBeLimit(response) || (mayQueue && response.kind === 'silent')),
+    (pauseMs, id) => pause(ingress, pauseMs).then(() => probe(id)),
+  )
+  const results = burst.map((first) => repeated.get(first.id) ?? first)
   // If some probes get through, the limit of a proxy may only have been reached by the others.
   if (
     results.length > 0 &&
@@ -97,14 +112,15 @@ const causeInPassage = async ({ passage, address, signal }: Ingress): Promise<Er
 export const notReached = ({ message }: ErrorRecord, { url }: Address): ErrorRecord =>
   errorRecord('RP2401', { target: url, message })
 
+const pause = ({ signal }: Ingress, ms: number): Promise<void> =>
+  delay(ms, undefined, { signal }).catch(() => undefined)
+
 const ask = async ({ client, meter }: Ingress, path: string): Promise<IngressResponse> => {
   const response = await client.get(path)
   if (response.kind !== 'closed') meter.sent('local-read')
   if (response.kind === 'response') meter.received(response.body.length)
   return response
 }
-
-type Result = 'answered' | 'unanswered' | 'unclear'
 
 /** An ingress that cannot reach the leader retries without end. A proxy in front of it turns this silence into a status from 500. */
 const resultOf = (response: IngressResponse): Result => {
@@ -123,6 +139,7 @@ const errorOf = (
     case 'closed':
       return errorRecord('RP2401', { target, message: closedText(address, response.cause, isConfigured) })
     case 'silent':
+      return errorRecord('RP2402', { target, message: `${target} delays requests` })
     case 'broken':
       return errorRecord('RP2402', { target, message: `${target} closed the connection` })
     case 'response': {
