@@ -76,6 +76,33 @@ it('passes a cold start', async () => {
   })
 })
 
+describe('a warm-up', () => {
+  const slow = { takes: 3 }
+
+  it.for([
+    [12, 1, 3],
+    [12, 10, 3],
+    [20, 1, 8],
+    [25, 2, 3],
+  ] as const)('of %d s passes, with %d calls a second that take %d s', async ([seconds, rate, takes]) => {
+    const cold = calls(rate * seconds, [0, seconds], { takes })
+    const warm = calls(rate * 150, [seconds, seconds + 150])
+    expect(await watched([old(200), cold, warm])).toMatchObject({ exitCode: 0 })
+  })
+
+  it.for([
+    ['lasting slowness', [steady(0, slow)], {}, 33],
+    ['slowness until a short run ends', [steady(0, slow)], { forMs: 20_000 }, 23],
+    ['slow errors', [steady(0, { ...slow, ...error })], {}, 20],
+    ['errors of another handler', [steady(0, slow), steady(0, { ...error, handler: 'view' })], {}, 20],
+    ['calls that hang', [steady(0, hang)], {}, 20],
+  ] as const)('does not excuse %s', async ([, later, input, limit]) => {
+    const { exitCode, seconds } = await watched([old(200), ...later], input)
+    expect(exitCode).toBe(1)
+    expect(seconds).toBeLessThan(limit)
+  })
+})
+
 it('does not take a crash after the first answers for a start', async () => {
   const report = await watched([old(200), calls(5, [0, 5]), down(5, 30), steady(30)])
   expect([report.exitCode, report.downtime]).toEqual([1, undefined])

@@ -38,7 +38,13 @@ import {
   smokeTestMadeNoCall,
   smokeTestRuns,
 } from './smoke-rules.ts'
-import { deploymentIsDown, downtimeNotes, onlySlowFirstCalls, waitingCallsAreOpen } from './start-rules.ts'
+import {
+  deploymentIsDown,
+  downtimeNotes,
+  mayBeWarmingUp,
+  onlySlowFirstCalls,
+  waitingCallsAreOpen,
+} from './start-rules.ts'
 import type { VerifyReport } from './verify-report.ts'
 
 /** What one read shows about a release. */
@@ -77,6 +83,7 @@ export const verifyFacts: readonly FactDefinition<unknown, 'cluster'>[] = [
 const rules: readonly ReleaseRule[] = [
   deploymentIsDown,
   keysAreHeld,
+  mayBeWarmingUp,
   handlerIsBroken,
   smokeTestFailed,
   stepFails,

@@ -1,10 +1,12 @@
 /** The rules about the start of a deployment. `judge-release.ts` has their order. */
 import { agree, counted } from '@restate-preflight/core'
-import { durationText, thresholds } from '@restate-preflight/core/host'
-import { handlerIsBroken } from './call-rules.ts'
+import { durationText, type HandlerVerdict, isOpen, thresholds } from '@restate-preflight/core/host'
+import { errorIsNew, handlerIsBroken } from './call-rules.ts'
+import { stepFails } from './effect-rules.ts'
 import type { ReleaseEvidence, ReleaseRule } from './evidence.ts'
 import { namesOf } from './release-words.ts'
 import { isReturn } from './release.ts'
+import { registeredSecondsOf } from './rollout.ts'
 import { failed, inconclusive } from './rulings.ts'
 import { smokeTestFailed } from './smoke-rules.ts'
 
@@ -21,6 +23,25 @@ export const deploymentIsDown: ReleaseRule = (evidence) => {
     })
   return smokeTestFailed(evidence) ?? { ...ruling, waitsFor: 'the deployment has not answered yet' }
 }
+
+/** Cold caches and slow code look the same at first. The failure only stands if it outlasts the warm-up, or if the time runs out. */
+export const mayBeWarmingUp: ReleaseRule = (evidence) => {
+  const { snapshot, release, downtime } = evidence
+  const ruling = handlerIsBroken(evidence)
+  const unreachableMs = downtime !== undefined && downtime.retried > 0 ? downtime.durationMs : 0
+  const untilSeconds = thresholds.warmUpSeconds + unreachableMs / 1_000
+  const isEarly = ({ releaseSeconds }: HandlerVerdict): boolean =>
+    Math.min(releaseSeconds, registeredSecondsOf(snapshot, release)) <= untilSeconds
+  if (ruling?.blame?.broken.every((own) => isEarly(own) && succeedsSlowly(own)) !== true) return undefined
+  if ((smokeTestFailed(evidence) ?? stepFails(evidence) ?? errorIsNew(evidence)) !== undefined)
+    return undefined
+  return { ...ruling, waitsFor: 'calls are slow, but the deployment may be warming up' }
+}
+
+const succeedsSlowly = ({ trouble }: HandlerVerdict): boolean =>
+  trouble?.result === 'late' &&
+  trouble.groups.some((group) => !isOpen(group)) &&
+  trouble.groups.every(({ error }) => error === undefined)
 
 export const waitingCallsAreOpen: ReleaseRule = (evidence) => {
   const open = evidence.downtime?.open ?? 0
