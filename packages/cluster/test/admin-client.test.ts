@@ -32,6 +32,15 @@ describe('the client of the Admin API', () => {
     ])
   })
 
+  it('uses no result that has warnings', async () => {
+    const warnings: object[] = []
+    const { url } = await serve((response) => response.end(JSON.stringify({ rows: [], warnings })))
+    using client = await openAdminClient({ url })
+    expect(await client.query('SELECT 1', signal)).toEqual([])
+    warnings.push({ origin: 'partition 3', message: 'no leader' })
+    await expect(client.query('SELECT 1', signal)).rejects.toMatchObject({ code: 'RP4021' })
+  })
+
   it.each([301, 302, 307, 308])('does not follow a redirect with status %i', async (status) => {
     const other = await serve((response) => response.end('{}'))
     const { url } = await serve((response) =>

@@ -39,7 +39,9 @@ const answerQuery = async (request: IncomingMessage, response: ServerResponse): 
   const { accept, 'content-type': type } = request.headers
   const isAccepted = request.method === 'POST' && [accept, type].every((kind) => kind === 'application/json')
   response.writeHead(isAccepted && query.startsWith('SELECT') ? 200 : 400)
-  response.end(JSON.stringify({ rows: [{ query }] }))
+  response.end(
+    JSON.stringify({ rows: [{ query }], warnings: query.endsWith('lost') ? [{ message: 'no leader' }] : [] }),
+  )
 }
 
 let port = 0
@@ -126,6 +128,7 @@ describe('the HTTP client of collectors', () => {
     const query = "SELECT name FROM sys_service WHERE name = 'Greeter'"
     const sql = (text: string) => http.client.sql(`http://127.0.0.1:${port}/`, text)
     expect(await sql(query)).toEqual([{ query }])
+    expect(await thrown(sql('SELECT id FROM lost'))).toMatch(/^RP5008 .*has warnings/)
     expect(await thrown(sql('DROP TABLE state'))).toMatch(/^RP5008 POST .*\/query: status 400$/)
   })
 

@@ -29,17 +29,27 @@ const clientOf = (endpoint: AdminEndpoint): AdminClient => {
   return {
     url: endpoint.url,
     get: (path, signal) => json(path, undefined, signal),
-    query: async <Row>(query: string, signal: AbortSignal) => {
-      const { rows } = Object(await json('/query', { query }, signal)) as Record<string, unknown>
-      if (Array.isArray(rows)) return rows as readonly Row[]
-      throw new PreflightError('RP2422', `POST ${endpoint.url}/query: the response has no rows`, {
-        target: endpoint.url,
-      })
-    },
+    query: async <Row>(query: string, signal: AbortSignal) =>
+      rowsIn<Row>(await json('/query', { query }, signal), endpoint.url),
     cost: () => ({ ...cost }),
     [Symbol.dispose]: () => exchange[Symbol.dispose](),
   }
 }
+
+const rowsIn = <Row>(body: unknown, target: string): readonly Row[] => {
+  const { rows } = Object(body) as Record<string, unknown>
+  if (hasWarnings(body))
+    throw new PreflightError('RP4021', `POST ${target}/query: ${mayLackRows}`, { target })
+  if (Array.isArray(rows)) return rows as readonly Row[]
+  throw new PreflightError('RP2422', `POST ${target}/query: the response has no rows`, { target })
+}
+
+/** A server can leave out the partitions that are down, and only warn of it (restatedev/restate#4271). */
+export const hasWarnings = (body: unknown): boolean =>
+  [(Object(body) as Record<string, unknown>)['warnings'] ?? []].flat().length > 0
+
+/** Why a result with warnings is not used. */
+export const mayLackRows = 'the result has warnings, so it may be incomplete'
 
 /**
  * The parsed body of a successful response.

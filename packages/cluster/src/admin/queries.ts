@@ -24,6 +24,10 @@ export const queries = {
     SELECT last_attempt_deployment_id AS deployment, count(*) AS count FROM sys_invocation_state
     WHERE in_flight AND last_attempt_deployment_id IS NOT NULL GROUP BY 1`,
 
+  /** Needs every partition, but reads no stored call. */
+  partitions: `-- restate-preflight: partitions
+    SELECT count(id) AS count FROM sys_invocation_state`,
+
   /** For Restate 1.6, which has no scheduler. */
   ready: `-- restate-preflight: ready
     SELECT target_service_name AS service, count(*) AS count, min(modified_at) AS since, now() AS now

@@ -48,6 +48,20 @@ export const readAdminApi = async (client: AdminClient, signal: AbortSignal): Pr
   })
 }
 
+/** In an outage, the counts have already waited for their whole timeout. */
+const simpleQueryMs = 5_000
+
+/** Adds whether the partitions answer, after the counts have failed. Those can be too much for a healthy cluster. */
+export const withPartitionsAnswer = (
+  client: AdminClient,
+  api: AdminApi,
+  signal: AbortSignal,
+): Promise<AdminApi> =>
+  client.query(queries.partitions, AbortSignal.any([signal, AbortSignal.timeout(simpleQueryMs)])).then(
+    () => ({ ...api, partitionsAnswer: true }),
+    () => api,
+  )
+
 /** The reads of one snapshot. The counts show which of the other queries can find something. */
 export const serviceReads = (
   client: AdminClient,

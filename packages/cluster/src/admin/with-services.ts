@@ -25,8 +25,9 @@ import { isBlocked } from '../passage.ts'
 import { currentTls } from '../tls.ts'
 import { openAdminClient, type AdminClient } from './admin-client.ts'
 import type { AdminEndpoint } from './exchange.ts'
+import { once } from './once.ts'
 import { forgive, withBudget } from './query-budget.ts'
-import { readAdminApi, serviceReads } from './read-services.ts'
+import { readAdminApi, serviceReads, withPartitionsAnswer } from './read-services.ts'
 import { readStoredCalls } from './stored-calls.ts'
 
 /**
@@ -113,10 +114,20 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
       () => undefined,
     )
     const opening = open(snapshot, given, signal)
-    const reads = opening.then(({ client, api }) => ({
-      ...serviceReads(withBudget(client), api, asked, signal),
-      storedCalls: () => readStoredCalls(withBudget(client), snapshot, signal),
-    }))
+    const reads = opening.then(({ client, api }) => {
+      const own = serviceReads(withBudget(client), api, asked, signal)
+      const invocations = once(own.invocations)
+      const afterCounts = (): Promise<AdminApi> =>
+        invocations().then(
+          () => api,
+          (error: unknown) => (isLeftOut(error) ? api : withPartitionsAnswer(client, api, signal)),
+        )
+      return {
+        ...own,
+        ...(names.includes('invocations') && { invocations, adminApi: afterCounts }),
+        storedCalls: () => readStoredCalls(withBudget(client), snapshot, signal),
+      }
+    })
     const unavailable = (name: FactName, error: unknown): Fact<never> => ({
       status: 'unavailable',
       error: recordOf(error, adminFacts[name].id),
@@ -224,6 +235,8 @@ const whyUnusable = ({ code, target }: PreflightError): string => {
 /** `reason` is a clause that can follow "because". */
 const leftOut = (reason: string, cause?: PreflightError): PreflightError =>
   new PreflightError('RP4023', reason, { layers: cause === undefined ? [] : [cause.message] })
+
+const isLeftOut = (error: unknown): boolean => PreflightError.is(error) && error.code === 'RP4023'
 
 /** Responses are not validated field by field: one with another structure fails while it is converted. */
 export const recordOf = (error: unknown, factId: string): ErrorRecord =>

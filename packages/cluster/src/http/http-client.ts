@@ -4,7 +4,7 @@ import type { Json } from '@restate-preflight/core/model'
 import { PreflightError } from '@restate-preflight/core'
 import { hasUnencodedPassword } from '@restate-preflight/core/host'
 import { Agent, fetch, H2CClient, Pool } from 'undici'
-import { jsonOf, refusalIn } from '../admin/admin-client.ts'
+import { hasWarnings, jsonOf, mayLackRows, refusalIn } from '../admin/admin-client.ts'
 import { type AdminEndpoint, openExchange } from '../admin/exchange.ts'
 import { jsonFitsInMemory, tooLargeForMemory } from '../memory.ts'
 import { tlsOptions, type TlsMaterial } from '../tls.ts'
@@ -142,8 +142,11 @@ export const openHttpClient = ({ fact, tls = {}, admin, signal }: HttpClientOpti
       head: (url, options) => request('HEAD', url, options),
       json: async <T>(url: string, options?: HttpRequest) =>
         (await (url.startsWith('/') ? fromAdmin(url, options) : jsonFrom('GET', url, options))) as T,
-      sql: async <T>(...args: Parameters<typeof sql>) =>
-        ((await sql(...args)) as { readonly rows: readonly T[] }).rows,
+      sql: async <T>(...args: Parameters<typeof sql>) => {
+        const body = await sql(...args)
+        if (hasWarnings(body)) throw unusable(fact, 'POST /query', fact, mayLackRows)
+        return (body as { readonly rows: readonly T[] }).rows
+      },
       answers: async (url, { httpVersion, timeoutMs = defaults.timeoutMs, ...options } = {}) => {
         const endsAt = performance.now() + timeoutMs
         // Without TLS, servers often support only one of the two versions.

@@ -5,6 +5,8 @@ export interface AdminApi {
   readonly address: string
   /** The version of the server that answered. */
   readonly version: string
+  /** Set if the calls could not be counted, but all partitions have answered a simpler query. */
+  readonly partitionsAnswer?: boolean
 }
 
 /** A registered deployment. Its `additional_headers` can contain secrets, so their values are not kept. */
