@@ -3,6 +3,7 @@
  * with two calls a second. It also compares `--version` with the start of Node.js. They alternate, and the ratio of their medians counts,
  * because the load of the machine varies. `npm run bench -- check [--against FILE]` needs Linux, hyperfine and curl. It exits with 1 if a
  * figure is over 15% worse than that of this package file. This build then runs twice in each round, which shows the noise.
+ * As root, it also measures with a round trip of 100 ms. `--distance` runs only that part.
  */
 import { mkdtempDisposable, readFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -12,8 +13,9 @@ import { parseArgs } from 'node:util'
 import { shellWord } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { developerAt, type LocalCluster, startCluster } from '@restate-preflight/local-cluster'
-import { serveCounter } from '@restate-preflight/local-cluster/harness'
+import { enterOwnNetwork, serveCounter, whyNoCuts } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
+import { fromDistance } from './check/distance.ts'
 import { buildsToCompare, compared, inTurn, medians } from './goals/earlier-package.ts'
 import { type Figure, printFigures } from './goals/goals.ts'
 import { type CommandLine, furtherCommands, restatectlCommands } from './goals/peer.ts'
@@ -22,8 +24,14 @@ import { serverCpuMs } from './services/measure.ts'
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 15)
 const partitions = 24
 
+const whyNoDistance = whyNoCuts()
+if (whyNoDistance === undefined) enterOwnNetwork()
+else console.log(`SKIPPED the rows with a delay: ${whyNoDistance}`)
+
 await using folder = await mkdtempDisposable(join(tmpdir(), 'bench-check-'))
-const { against } = parseArgs({ options: { against: { type: 'string' } } }).values
+const { against, distance } = parseArgs({
+  options: { against: { type: 'string' }, distance: { type: 'boolean', default: false } },
+}).values
 const builds = await buildsToCompare(against, folder.path)
 
 /** The cache of compiled code starts empty, so that earlier runs do not affect the result. */
@@ -118,7 +126,9 @@ const withTraffic = async (cluster: LocalCluster, address: string): Promise<read
   const calls = [developer.call('Counter/first/add')]
   try {
     using _calling = setInterval(() => calls.push(developer.call(`Counter/${key++ % 50}/add`)), 500)
-    return await healthy(cluster, address, 'with traffic')
+    const near = distance ? [] : await healthy(cluster, address, 'with traffic')
+    if (whyNoDistance !== undefined) return near
+    return [...near, ...(await fromDistance(cluster, builds, { NODE_COMPILE_CACHE: folder.path }))]
   } finally {
     await Promise.all(calls)
   }
@@ -158,11 +168,12 @@ const oneNodeHung = async (cluster: LocalCluster, address: string): Promise<read
 }
 
 const main = async (): Promise<void> => {
-  const version = await start()
+  const version = distance ? undefined : await start()
   await using cluster = await startCluster({ driver: 'processes', nodes: 3 })
   await cluster.provision({ partitions })
   await cluster.waitUntilServing()
   const address = cluster.addresses[0] ?? ''
+  if (version === undefined) return printFigures(...(await withTraffic(cluster, address)))
   const figures = [
     version,
     ...(await healthy(cluster, address, 'empty')),

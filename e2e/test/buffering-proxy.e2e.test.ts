@@ -1,31 +1,16 @@
-import { writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
-import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { findFreePorts } from '@restate-preflight/local-cluster'
 import { listen } from '@restate-preflight/local-cluster/harness'
 import { type Context, createEndpointHandler, service } from '@restatedev/restate-sdk'
 import { expect, it, vi } from 'vitest'
 import { eventually } from '../src/eventually.ts'
+import { nginx, startNginx } from '../src/nginx.ts'
 import { startOwnServer } from '../src/own-server.ts'
-import { program, startProgram } from '../src/program.ts'
-
-const nginx = program('nginx', 'nginx')
 
 /** With its defaults, nginx passes a request on only when it is complete. */
-const startNginx = (port: number, target: string) =>
-  startProgram(nginx, async (folder) => {
-    const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
-      (name) => `${name}_temp_path ${name};`,
-    )
-    await writeFile(
-      join(folder, 'nginx.conf'),
-      `daemon off; master_process off; pid nginx.pid; events {}
-      http { access_log off; ${paths.join(' ')}
-        server { listen 127.0.0.1:${port} http2; location / { proxy_pass http://${target}; } } }`,
-    )
-    return ['-p', folder, '-c', 'nginx.conf', '-e', 'stderr']
-  })
+const startProxy = (port: number, target: string) =>
+  startNginx(`server { listen 127.0.0.1:${port} http2; location / { proxy_pass http://${target}; } }`)
 
 it('keeps the outage of streams that nginx buffers, and passes plain requests through it', async ({
   skip,
@@ -40,7 +25,7 @@ it('keeps the outage of streams that nginx buffers, and passes plain requests th
     )
     running.defer(() => server.close().closeAllConnections())
     const [port = 0] = await findFreePorts(1)
-    running.use(await startNginx(port, await listen(server)))
+    running.use(await startProxy(port, await listen(server)))
     await vi.waitFor(() => developer.register({ uri: `http://127.0.0.1:${port}` }), eventually)
     keepCalling(`${name}/get`, 2_000)
   }

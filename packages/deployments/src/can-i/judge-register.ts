@@ -112,7 +112,10 @@ const unusedIn = ({ services, uses }: RegisterSituation): readonly string[] =>
 /** Where a yes rests on few calls, or on none. */
 const useNotes = (situation: RegisterSituation): readonly string[] => {
   const { services, breaking, usedWithinMs, snapshot } = situation
-  if (valueOf(snapshot, facts.outcomes) === undefined) return []
+  if (valueOf(snapshot, facts.outcomes) === undefined)
+    return valueOf(snapshot, facts.adminApi)?.partitionsAnswer === true
+      ? ['All partitions answer, but the calls could not be read.']
+      : []
   const unused = unusedIn(situation)
   const affected = new Set(breaking.flatMap(({ targets }) => targets))
   const forgotten = services.flatMap(({ name, before }) =>
