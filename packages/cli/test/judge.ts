@@ -16,6 +16,8 @@ import { builtinPlugins } from '../src/plugins/builtin-plugins.ts'
 interface JudgeOptions extends Partial<GatePolicy> {
   readonly waivers?: WaiverSet
   readonly select?: readonly string[]
+  readonly skip?: readonly string[]
+  readonly advisory?: readonly string[]
   /** In place of our own. */
   readonly plugins?: readonly Plugin[]
 }
@@ -53,12 +55,17 @@ export const statusOf = async (recording: Recording, options?: JudgeOptions): Pr
 
 const inputFor = async (
   recording: Recording,
-  { waivers, select = [], plugins: others, ...policy }: JudgeOptions = {},
+  { waivers, select = [], skip = [], advisory = [], plugins: others, ...policy }: JudgeOptions = {},
 ): Promise<RunInput> => {
   const plugins = others ?? (await Promise.all(Object.values(builtinPlugins).map((load) => load())))
   return {
     source: recordedSource(recording),
-    plan: planChecks(plugins, { select, skip: checksAfter(recording, plugins), settings: {} }),
+    plan: planChecks(plugins, {
+      select,
+      skip: [...skip, ...checksAfter(recording, plugins)],
+      advisory,
+      settings: {},
+    }),
     policy: { failOn: 'high', failOnUnknown: 'required', ...policy },
     waivers,
     confirm: 'findings',

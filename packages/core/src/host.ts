@@ -39,17 +39,11 @@ export { builtinNamespaces, isBuiltin, isCustomCheck } from './checks/builtin.ts
 export { neededFacts, pluginOf } from './checks/check.ts'
 export { type Collector, collectorOf, type PluginFact } from './checks/collector.ts'
 export { deepFreeze } from './checks/deep-freeze.ts'
-export {
-  compareSeverity,
-  type Confirmation,
-  isCounted,
-  isHiddenByWaiver,
-  type WaivedBy,
-  worstSeverity,
-} from './checks/finding.ts'
+export { compareSeverity, type Confirmation, type WaivedBy, worstSeverity } from './checks/finding.ts'
 export { type FindingText, inSingular, placeholdersIn, textsIn } from './checks/message.ts'
 export { resolveOptions } from './checks/option.ts'
 export { plainJson } from './checks/plain-json.ts'
+export { isCounted, isHiddenByWaiver, type Standing, standingOf, standings } from './checks/standing.ts'
 export { collectorsOf, pluginApiVersion, pluginDefect } from './checks/plugin.ts'
 export { renderMessage } from './checks/render-message.ts'
 export { isStandardSchema } from './checks/standard-schema.ts'

@@ -1,7 +1,7 @@
 import { isIncomplete, type Report, type Verdict } from '@restate-preflight/engine'
 import { clipped } from './clipped.ts'
 import { type Action, counted, type Finding, type Severity } from '@restate-preflight/core'
-import { actionText } from '@restate-preflight/core/host'
+import { actionText, standingOf } from '@restate-preflight/core/host'
 import { docsOf } from './finding-text.ts'
 import { headlineOf } from './headline.ts'
 import { targetText } from './phrases.ts'
@@ -9,7 +9,7 @@ import { listed } from './pretty/layout.ts'
 import { printable } from './pretty/printable.ts'
 import type { Reporter } from './reporter.ts'
 import { resultText, shownVerdict } from './result.ts'
-import { countedFirst, standingOf, standingText } from './standing.ts'
+import { countedFirst, standingText } from './standing.ts'
 import { suitesOf } from './test-case.ts'
 
 /** GitHub shows at most ten annotations for each level and step. */

@@ -1,11 +1,11 @@
-import { isCounted, percent } from '@restate-preflight/core/host'
+import { isCounted, percent, standingOf } from '@restate-preflight/core/host'
 import { counted, severities } from '@restate-preflight/core'
 import type { Report, Verdict } from '@restate-preflight/engine'
 import { headlineOf } from './headline.ts'
 import { targetText } from './phrases.ts'
 import { printable } from './pretty/printable.ts'
 import type { Reporter } from './reporter.ts'
-import { countedFirst, standingOf, standingText } from './standing.ts'
+import { countedFirst, standingText } from './standing.ts'
 
 /** The status words of Nagios. The exit codes are the same for every format. */
 const words: Readonly<Record<Verdict, string>> = {

@@ -1,7 +1,6 @@
 import { agree, counted, type Finding } from '@restate-preflight/core'
-import { compareSeverity, isHiddenByWaiver } from '@restate-preflight/core/host'
+import { compareSeverity, isHiddenByWaiver, standingOf } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
-import { standingOf } from './standing.ts'
 
 /** Whether a run has seen a problem of callers or lacks evidence, even if it has passed. It then gets no tick, and does not say "works". */
 export const hasReservations = (report: Report): boolean =>

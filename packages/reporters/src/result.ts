@@ -1,9 +1,8 @@
 import { hasOpenTargets, type Report, type Verdict } from '@restate-preflight/engine'
 import { counted, list, severities } from '@restate-preflight/core'
-import { isCustomCheck } from '@restate-preflight/core/host'
+import { isCustomCheck, standingOf } from '@restate-preflight/core/host'
 import { checkedPlugins, uncheckedPlugins } from './plugin-lines.ts'
 import { hasReservations } from './reservations.ts'
-import { standingOf } from './standing.ts'
 
 /** Why the gate passed or failed, in one line that programs may read: `Failed: 1 high finding · grade D · exit 1`. */
 export const resultText = (report: Report): string => {

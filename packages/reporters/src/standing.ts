@@ -1,29 +1,6 @@
 import type { Finding } from '@restate-preflight/core'
-import { minuteOf } from '@restate-preflight/core/host'
+import { minuteOf, standingOf } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
-
-/**
- * Whether a finding counts for the verdict, or the first reason why it does not. `info`: its severity is `info`. `folded`: another
- * finding causes it. `advisory`: the profile only shows it.
- */
-export type Standing = 'counted' | 'waived' | 'transient' | 'folded' | 'info' | 'advisory'
-
-export const standings = [
-  'counted',
-  'waived',
-  'transient',
-  'folded',
-  'info',
-  'advisory',
-] as const satisfies Standing[]
-
-export const standingOf = ({ waiver, confirmation, causedBy, severity, advisory }: Finding): Standing => {
-  if (waiver !== null) return 'waived'
-  if (confirmation === 'transient') return 'transient'
-  if (causedBy !== null) return 'folded'
-  if (severity === 'info') return 'info'
-  return advisory === true ? 'advisory' : 'counted'
-}
 
 /** Why a finding does not count, in words; empty if it does. */
 export const standingText = (finding: Finding, report: Pick<Report, 'findings'>): string => {

@@ -1,6 +1,7 @@
 import { isAwaited, isIncomplete, type CheckReport, type Report } from '@restate-preflight/engine'
 import type { Finding } from '@restate-preflight/core'
-import { countedFirst, standingOf, standingText } from './standing.ts'
+import { standingOf } from '@restate-preflight/core/host'
+import { countedFirst, standingText } from './standing.ts'
 
 /**
  * A check as a test case, for formats that only support tests. `failed`: a finding counts. `error`: the check could not run, which

@@ -1,5 +1,5 @@
 import { type ClusterState, nodeName, type NodeState } from '@restate-preflight/core'
-import { isCounted, isHiddenByWaiver, secondOf } from '@restate-preflight/core/host'
+import { isCounted, isHiddenByWaiver, secondOf, standingOf } from '@restate-preflight/core/host'
 import { outagesInReport, type Report, type StatusReport, type Verdict } from '@restate-preflight/engine'
 import { type Headline, headlineOf, shortAnswerOf } from '@restate-preflight/reporters'
 import type { LiveCluster } from './live.ts'
@@ -74,9 +74,7 @@ export const summaryOf = (
     outages: report === null ? 0 : outagesInReport(report).length,
     findings: report?.findings.filter(isCounted).length ?? 0,
     waived: report?.findings.filter(isHiddenByWaiver).length ?? 0,
-    advisory:
-      report?.findings.filter(({ advisory, ...finding }) => advisory === true && isCounted(finding)).length ??
-      0,
+    advisory: report?.findings.filter((finding) => standingOf(finding) === 'advisory').length ?? 0,
     checkedAt,
     others: others.map((other) => ({
       profile: other.run.profile,

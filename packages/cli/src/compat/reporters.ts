@@ -1,12 +1,11 @@
 import type { Finding, Target } from '@restate-preflight/core'
-import { actionText } from '@restate-preflight/core/host'
+import { actionText, standingOf } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import {
   countedFirst,
   prometheus,
   resultText,
   runDefect,
-  standingOf,
   standingText,
   suitesOf,
   type TestCase,

@@ -1,6 +1,6 @@
 import type { Settings } from '@restate-preflight/config'
 import { agree, type Check, counted, type Finding, list } from '@restate-preflight/core'
-import { compareSeverity, type Judgement, pluginOf } from '@restate-preflight/core/host'
+import { compareSeverity, type Judgement, pluginOf, standingOf } from '@restate-preflight/core/host'
 import { type PlannedCheck, refusesFrom, type Report } from '@restate-preflight/engine'
 import type { Prepared } from '../check/prepare.ts'
 import { customChecksIn, isGateProfile } from './custom-plugins.ts'
@@ -31,8 +31,8 @@ export const withCustomNotes = (report: Report, prepared: Prepared, settings: Se
 }
 
 /** Whether only its severity or the profile can keep a finding from counting. */
-const couldCount = ({ waiver, confirmation, causedBy }: Finding): boolean =>
-  waiver === null && confirmation !== 'transient' && causedBy === null
+const couldCount = (finding: Finding): boolean =>
+  ['counted', 'advisory', 'info'].includes(standingOf(finding))
 
 /** The checks for a question of `can-i` or `plan`, and a function that adds to the answer which custom ones have run. */
 export interface TrackedChecks {

@@ -240,6 +240,8 @@ export interface CheckSettings<FactName extends string = string> {
    * under the finding. For a check per node, only errors about that node are included.
    */
   readonly explains?: readonly ErrorCode[]
+  /** The kinds of outage that each high or critical finding explains, as if it listed them in `causes`. Its waiver then also accepts them. */
+  readonly explainsOutages?: readonly Outage['because'][]
 }
 
 /** A check with all its defaults. */
@@ -272,6 +274,7 @@ const defaults = {
   isOneProblem: false,
   findsStuckPartitions: false,
   explains: [],
+  explainsOutages: [],
 } as const satisfies Partial<Check>
 
 const properties: readonly string[] = ['id', 'should', 'facts', 'run', ...Object.keys(defaults), 'lag']

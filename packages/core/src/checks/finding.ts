@@ -112,21 +112,6 @@ export interface Finding {
   }
 }
 
-/** Whether a finding counts for verdict and grade. */
-export const isCounted = (finding: Finding): boolean =>
-  finding.severity !== 'info' &&
-  finding.confirmation !== 'transient' &&
-  finding.advisory !== true &&
-  finding.waiver === null &&
-  finding.causedBy === null
-
-/** A finding that would count without its waiver. */
-export type WaivedFinding = Finding & { readonly waiver: WaivedBy }
-
-/** Whether a finding would count without its waiver. */
-export const isHiddenByWaiver = (finding: Finding): finding is WaivedFinding =>
-  finding.waiver !== null && isCounted({ ...finding, waiver: null })
-
 /** Compares strings by code units, but numbers inside them by value: N2 comes before N10. */
 export const compareText = (a: string, b: string): number => {
   const left = a.match(/\d+|\D+/g) ?? []

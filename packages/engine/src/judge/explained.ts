@@ -1,23 +1,33 @@
-import type { FindingDraft, Outage } from '@restate-preflight/core'
-import { compareSeverity, isAboutServices } from '@restate-preflight/core/host'
+import type { FindingDraft, Outage, Severity } from '@restate-preflight/core'
+import { compareSeverity, isAboutServices, isCounted } from '@restate-preflight/core/host'
 import type { FoundDraft } from './judge.ts'
+import { severityOf } from '../report/judged-check.ts'
 
 /**
- * Leaves out the findings that only show an outage, if another finding explains it. A finding must name the outage of a handler. For all
- * other outages, any severe finding about the nodes leads to the cause sooner than the outage alone.
+ * Leaves out the findings that only show an outage, if another finding explains it. A finding explains the outages that it names. Any severe
+ * finding about the nodes also leads to the cause sooner than the outage alone, but only if it is certain to affect the result.
  */
 export const withoutExplained = <Found extends FoundDraft>(all: readonly Found[]): readonly Found[] => {
   if (all.every(({ draft }) => draft.shows === undefined)) return all
-  const others = all.filter(({ draft }) => draft.shows === undefined)
-  const isAboutNodes = ({ planned, draft }: Found): boolean =>
-    compareSeverity(draft.severity, 'high') >= 0 && !isAboutServices(planned.check)
+  const severe = all.filter(({ draft }) => draft.shows === undefined && isSevere(draft.severity))
+  const hasFaultOfNodes = severe.some(isBindingFaultOfNodes)
   const isExplained = (outage: Outage): boolean =>
-    others.some(
-      (found) => explainsOutage(found.draft, outage) || (outage.kind !== 'handler' && isAboutNodes(found)),
+    (outage.kind !== 'handler' && hasFaultOfNodes) ||
+    severe.some(
+      ({ planned, draft }) =>
+        explainsOutage(draft, outage) || planned.check.explainsOutages?.includes(outage.because) === true,
     )
   return all.filter(({ draft }) => draft.shows?.every(isExplained) !== true)
 }
 
+const isBindingFaultOfNodes = ({ planned, draft }: FoundDraft): boolean => {
+  if (isAboutServices(planned.check) || planned.mayBeWaived?.(draft) === true) return false
+  const severity = severityOf(planned, draft)
+  return isSevere(severity) && isCounted({ severity, advisory: planned.advisory })
+}
+
+const isSevere = (severity: Severity): boolean => compareSeverity(severity, 'high') >= 0
+
 /** Whether a finding names this outage as its consequence. One below `high` explains nothing, because it would let the run pass. */
 export const explainsOutage = ({ severity, causes = [] }: FindingDraft, outage: Outage): boolean =>
-  compareSeverity(severity, 'high') >= 0 && causes.some(({ problem }) => problem === outage.problem)
+  isSevere(severity) && causes.some(({ problem }) => problem === outage.problem)

@@ -1,5 +1,5 @@
 import type { Cause, FindingDraft, Severity, Target } from '@restate-preflight/core'
-import { compareSeverity, type Confirmation } from '@restate-preflight/core/host'
+import { compareSeverity, type Confirmation, standingOf } from '@restate-preflight/core/host'
 
 /** A finding of one target, before findings are grouped. */
 export interface Entry {
@@ -7,6 +7,7 @@ export interface Entry {
   readonly draft: FindingDraft
   readonly severity: Severity
   readonly confirmation: Confirmation
+  readonly advisory?: true | undefined
   /** Whether its check is `transitional`. */
   readonly isTransitional?: boolean
 }
@@ -19,14 +20,23 @@ export const rootsIn = <E extends Entry>(
   entries: readonly E[],
   kindOf: (entry: E) => string,
 ): ((entry: E) => readonly E[]) => {
+  const { counted = [], advisory = [] } = Object.groupBy(entries, standingOf)
+  // A cause stands for its consequences in the gate, so an advisory one must not hide findings that count.
+  const ofBinding = rootsAmong(counted, kindOf)
+  const ofAdvisory = rootsAmong([...advisory, ...counted], kindOf)
+  return (entry) => (entry.advisory === true ? ofAdvisory(entry) : ofBinding(entry))
+}
+
+const rootsAmong = <E extends Entry>(
+  entries: readonly E[],
+  kindOf: (entry: E) => string,
+): ((entry: E) => readonly E[]) => {
   const byCause = new Map(
-    entries
-      .filter(counts)
-      .flatMap((entry) =>
-        entry.draft.targets.map((target) => [keyOf({ check: entry.check, target }), entry]),
-      ),
+    entries.flatMap((entry) =>
+      entry.draft.targets.map((target) => [keyOf({ check: entry.check, target }), entry]),
+    ),
   )
-  const unsettlers = entries.filter((entry) => entry.draft.texts.unsettles === true && counts(entry))
+  const unsettlers = entries.filter((entry) => entry.draft.texts.unsettles === true)
   const unsettled = new Set(unsettlers.flatMap(({ draft }) => draft.targets.map(targetKey)))
   /** What passes once a cluster has settled is a symptom of whatever keeps it from settling. */
   const unsettlersOf = ({ draft, isTransitional, confirmation }: E): readonly E[] => {
@@ -51,10 +61,6 @@ export const rootsIn = <E extends Entry>(
   }
   return (entry) => endsOf(entry, []).filter((end) => end !== entry)
 }
-
-/** A finding that does not count cannot be a cause. Otherwise its consequences would not count either. */
-const counts = ({ severity, confirmation }: Entry): boolean =>
-  severity !== 'info' && confirmation !== 'transient'
 
 const keyOf = ({ check, target }: Cause): string => `${check} ${targetKey(target)}`
 

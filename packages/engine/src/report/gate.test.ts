@@ -79,6 +79,12 @@ describe('an unknown check', () => {
     expect(judge('f-waived', { requiredChecks: ['health/*'] })).toBe('ok')
   })
 
+  it('is not accepted if only one of its unknown targets follows from a waived finding', () => {
+    const unknown = ['f-waived', null].flatMap((cause) => unknownBecauseOf(cause).unknown)
+    const own = evidence({ findings: [waived], checks: [{ ...unknownBecauseOf(null), unknown }] })
+    expect(gateOf(own, policy({}, { failOnUnknown: 'required' })).gate.exitCode).toBe(3)
+  })
+
   it('makes the gate inconclusive if it follows from anything else', () => {
     expect(judge(null)).toBe('inconclusive')
     expect(judge('f-other')).toBe('inconclusive')
@@ -99,6 +105,12 @@ describe('a run that asks whether calls work', () => {
       'never passes without contact',
       { ...unproven, state: 'no-contact' },
       { failOnUnknown: 'never' },
+      'inconclusive',
+    ],
+    [
+      'is not excused by a momentary finding',
+      { ...unproven, findings: [found('high', { ...outage, confirmation: 'transient' })] },
+      {},
       'inconclusive',
     ],
     ['leaves an outage to its waiver', { ...unproven, findings: [{ ...waived, ...outage }] }, {}, 'ok'],
@@ -301,7 +313,7 @@ describe('a waiver that has expired since', () => {
   })
 
   it('makes the gate inconclusive if it accepted a consequence that is more severe than its cause', () => {
-    const cause = waived(later)
+    const cause = { ...waived(later), id: 'f-cause' }
     const verdictWith = (severity: Severity) =>
       gateOf(evidence({ findings: [cause, { ...waived(now, severity), causedBy: cause.id }] }), acting)
         .verdict

@@ -4,6 +4,7 @@ import {
   compareSeverity,
   isCounted,
   pluginOf,
+  standingOf,
   worstSeverity,
 } from '@restate-preflight/core/host'
 import { isAwaited, isIncomplete } from './gate.ts'
@@ -27,18 +28,17 @@ export const resultOfCheck = (check: CheckReport, findings: readonly Finding[]):
   if (worst !== null && worst !== 'info') return worst
   if (isIncomplete(check)) return 'unknown'
   if (check.outcome === 'skipped') return 'skipped'
-  const reasons = new Set(findings.map(whyNotCounted))
-  return uncounted.find((result) => reasons.has(result)) ?? 'passed'
+  const found = new Set(findings.map(standingOf))
+  return uncounted.find(([standing]) => found.has(standing))?.[1] ?? 'passed'
 }
 
-const uncounted = ['advisory', 'waived', 'consequence', 'transient', 'note'] as const
-
-const whyNotCounted = ({ severity, waiver, confirmation, causedBy }: Finding): (typeof uncounted)[number] => {
-  if (waiver !== null) return 'waived'
-  if (confirmation === 'transient') return 'transient'
-  if (causedBy !== null) return 'consequence'
-  return severity === 'info' ? 'note' : 'advisory'
-}
+const uncounted = [
+  ['advisory', 'advisory'],
+  ['waived', 'waived'],
+  ['folded', 'consequence'],
+  ['transient', 'transient'],
+  ['info', 'note'],
+] as const
 
 /** The built-in plugins come first. */
 const gradePlugins = (report: Report): readonly PluginReport[] => {

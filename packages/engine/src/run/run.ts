@@ -47,14 +47,18 @@ const decideReport = (input: RunInput): Decide<RunResult, RunProgress> => {
     ...neededFacts([...planned, ...ofDeployment].map(({ check }) => check)),
     ...also,
   ]
+  const mayBeExcused = mayBeWaivedBy(waivers?.waivers ?? [])
   const decide = decideRun({
-    checks: planned.map((each) => notingPrevious(each, compared)),
+    checks: planned.map((each) => ({
+      ...notingPrevious(each, compared),
+      mayBeWaived: (draft) => mayBeExcused(each.check, draft),
+    })),
     explaining: plan.explaining,
     needs,
     settleMs,
     mode: input.confirm,
     failOn: policy.failOn,
-    mayBeExcused: mayBeWaivedBy(waivers?.waivers ?? []),
+    mayBeExcused,
   })
   return (timeline, now) => {
     const next = decide(timeline, now)

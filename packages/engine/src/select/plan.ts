@@ -3,6 +3,7 @@ import {
   type ErrorRecord,
   type FactDefinition,
   facts,
+  type FindingDraft,
   type Plugin,
   PreflightError,
   severities,
@@ -61,6 +62,8 @@ export interface PlannedCheck {
   /** Whether its findings are shown without counting. */
   readonly advisory?: true
   readonly options: { readonly [name: string]: unknown }
+  /** Whether a waiver of the run may cover a finding. Default: none does. */
+  readonly mayBeWaived?: (draft: FindingDraft) => boolean
   /** Called after each evaluation of the check. */
   readonly onJudged?: (judgements: readonly Judgement[]) => void
   /** Called instead if `can-i register` leaves the check out, with the reason. */

@@ -2,6 +2,7 @@ import { compareText, type FindingDraft, type Severity } from '@restate-prefligh
 import {
   compareSeverity,
   type Confirmation,
+  standingOf,
   type WaivedBy,
   worstSeverity,
 } from '@restate-preflight/core/host'
@@ -84,7 +85,7 @@ const excess = <E extends Coverable>(
   { waiver, entries }: WaiverMatch<E>,
   gravityOf: (entry: E) => Severity,
 ): string | null => {
-  const lasting = entries.filter(({ confirmation }) => confirmation !== 'transient')
+  const lasting = entries.filter((entry) => standingOf(entry) !== 'transient')
   const magnitude = lasting.reduce((sum, { draft }) => sum + draft.magnitude, 0)
   if (waiver.maxMagnitude !== null && magnitude > waiver.maxMagnitude) {
     return `${entries[0]?.check} has magnitude ${magnitude}, accepted up to ${waiver.maxMagnitude}`
@@ -115,7 +116,7 @@ const gravityWith = <E extends Coverable>(
   const costs = new Map<E, Severity[]>()
   for (const entry of entries) {
     const causes = causesOf(entry)
-    const counts = entry.confirmation !== 'transient' && !accepted.has(entry)
+    const counts = standingOf(entry) !== 'transient' && !accepted.has(entry)
     if (!counts || !causes.every((cause) => accepted.has(cause))) continue
     for (const cause of causes) costs.set(cause, [...(costs.get(cause) ?? []), entry.severity])
   }

@@ -1,18 +1,19 @@
 import { type Action, agree, counted, type Finding, type NameOf } from '@restate-preflight/core'
 import {
   actionText,
-  firstSteps,
   capitalized,
   commandLines,
+  firstSteps,
   isCounted,
   isHiddenByWaiver,
+  standingOf,
 } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { findingHistoryText } from '../finding-history.ts'
 import { findingTexts } from '../finding-text.ts'
 import { namesIn } from '../node-names.ts'
 import { severityMarks } from '../pretty/marks.ts'
-import { countedFirst, standingOf, standingText } from '../standing.ts'
+import { countedFirst, standingText } from '../standing.ts'
 import { glyph, html, prose, section, wideTable, type Markup } from './markup.ts'
 
 const maxFindings = 100

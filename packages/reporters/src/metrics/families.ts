@@ -1,7 +1,13 @@
 import { severities, type Severity } from '@restate-preflight/core'
-import { clusterStates, nodeStates, identifyingAddress } from '@restate-preflight/core/host'
+import {
+  clusterStates,
+  identifyingAddress,
+  nodeStates,
+  type Standing,
+  standingOf,
+  standings,
+} from '@restate-preflight/core/host'
 import type { HandlerTraffic, Report, TrafficReport, Verdict } from '@restate-preflight/engine'
-import { standingOf, standings, type Standing } from '../standing.ts'
 import type { Family, MetricSample } from './family.ts'
 import { storeFamilies } from './store-families.ts'
 

@@ -1,9 +1,10 @@
 import { counted, type Evidence, type Finding, type NameOf } from '@restate-preflight/core'
 import type { Report } from '@restate-preflight/engine'
+import { standingOf } from '@restate-preflight/core/host'
 import { findingHistoryText } from '../finding-history.ts'
 import { findingTexts, plainStepParts } from '../finding-text.ts'
 import { namesIn } from '../node-names.ts'
-import { countedFirst, standingOf, standingText } from '../standing.ts'
+import { countedFirst, standingText } from '../standing.ts'
 import { hanging, wrap } from './layout.ts'
 import { severityMarks } from './marks.ts'
 import {

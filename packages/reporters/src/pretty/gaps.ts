@@ -1,6 +1,6 @@
 import { isIncomplete, type Report } from '@restate-preflight/engine'
 import { agree, counted, type ErrorRecord, isOutOfReach, nodeName } from '@restate-preflight/core'
-import { standingOf } from '../standing.ts'
+import { standingOf } from '@restate-preflight/core/host'
 import { listed, wrap } from './layout.ts'
 import { outcomeMarks } from './marks.ts'
 import { stepsBlock, textWidth, title, type Block, type Page } from './page.ts'

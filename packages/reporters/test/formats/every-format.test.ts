@@ -1,8 +1,7 @@
-import { deepFreeze, isCounted } from '@restate-preflight/core/host'
+import { deepFreeze, isCounted, standingOf } from '@restate-preflight/core/host'
 import { pluginsOf } from '@restate-preflight/engine'
 import { describe, expect, it } from 'vitest'
 import { type FormatName, formatNames, formatOf, formats } from '../../src/formats.ts'
-import { standingOf } from '../../src/standing.ts'
 import { everyReport, hostileText, large, swapped } from './reports.ts'
 
 const enormous = deepFreeze(large())

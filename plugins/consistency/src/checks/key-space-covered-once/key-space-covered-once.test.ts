@@ -42,6 +42,11 @@ checkTester(keySpaceCoveredOnce, {
       ],
     },
     {
+      name: 'an overlap of one key',
+      snapshot: ranges(['0', half], [half, last]),
+      findings: [{ message: 'overlap', targets: ['0', '1'] }],
+    },
+    {
       name: 'an overlap of two ranges',
       snapshot: ranges(['0', '9500000000000000000'], [half, last]),
       findings: [

@@ -25,6 +25,7 @@ export const logsOpen = defineCheck({
   facts: { logs: facts.logs, configuration: facts.nodesConfiguration },
   settleMs: 30_000,
   transitional: true,
+  explainsOutages: ['log-closed'],
   messages: {
     'sealed-for-good': {
       summary: '{log|Log|Logs} {log} {log|is|are} permanently sealed',

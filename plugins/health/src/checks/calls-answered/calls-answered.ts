@@ -24,6 +24,7 @@ export const callsAnswered = defineCheck({
   settleMs: 6_000,
   transitional: true,
   isOneProblem: true,
+  explainsOutages: ['no-answer', 'refused'],
   messages: {
     'link-broken': {
       summary: 'Calls through {ingress} do not reach {leader}',

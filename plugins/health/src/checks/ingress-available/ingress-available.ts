@@ -10,6 +10,7 @@ export const ingressAvailable = defineCheck({
   facts: { configuration: facts.nodesConfiguration, idents: facts.ident },
   absence: { judged: ['idents'] },
   transitional: true,
+  explainsOutages: ['down'],
   messages: {
     'no-ingress': {
       summary: 'No node has the http-ingress role',

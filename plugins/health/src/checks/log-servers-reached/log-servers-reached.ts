@@ -19,6 +19,7 @@ export const logServersReached = defineCheck({
   settleMs: 0,
   required: false,
   transitional: true,
+  explainsOutages: ['log-unreached'],
   messages: {
     'no-quorum': {
       summary: 'Appends from {sequencer} do not reach {server}',

@@ -15,6 +15,7 @@ export const logWritable = defineCheck({
   absence: { judged: ['idents'] },
   settleMs: 6_000,
   transitional: true,
+  explainsOutages: ['log-closed'],
   messages: {
     'no-write-quorum': {
       summary: '{log|Log|Logs} {log} {log|does|do} not accept writes',

@@ -24,6 +24,7 @@ export const metadataPath = defineCheck({
   absence: { judged: ['read'] },
   settleMs: 6_000,
   transitional: true,
+  explainsOutages: ['unreadable'],
   messages: {
     'no-read-anywhere': {
       summary: 'No node can read the metadata store',

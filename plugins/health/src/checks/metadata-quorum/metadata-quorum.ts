@@ -34,6 +34,7 @@ export const metadataQuorum = defineCheck({
   transitional: true,
   // The errors of nodes that find no leader, or cannot reach it.
   explains: ['RP4003', 'RP4005', 'RP4006', 'RP4011', 'RP4012', 'RP6004'],
+  explainsOutages: ['unreadable'],
   messages: {
     'quorum-lost': {
       summary: 'The metadata store has no quorum',

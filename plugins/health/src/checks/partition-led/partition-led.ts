@@ -41,6 +41,7 @@ export const partitionLed = defineCheck({
   transitional: true,
   isOneProblem: true,
   options: freshness,
+  explainsOutages: ['no-leader', 'leader-silent', 'starting', 'no-answer'],
   messages: {
     'no-leader': {
       summary: '{partition|Partition|Partitions} {partition} {partition|has|have} no leader',

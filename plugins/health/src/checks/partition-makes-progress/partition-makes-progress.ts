@@ -12,6 +12,7 @@ export const partitionMakesProgress = defineCheck({
   // The time after which a leader counts as stuck.
   settleMs: 6_000,
   options: freshness,
+  explainsOutages: ['no-progress', 'no-answer'],
   messages: {
     stuck: {
       summary: '{partition|Partition|Partitions} {partition} {partition|is|are} not making progress',

@@ -8,6 +8,7 @@ export const clusterProvisioned = defineCheck({
   facts: { contacts: facts.addressContact, idents: facts.ident, register: facts.nodesConfiguration },
   absence: { spared: ['contacts', 'idents', 'register'] },
   phase: 'always',
+  explainsOutages: ['unprovisioned'],
   messages: {
     'not-provisioned': {
       summary: 'The cluster is not provisioned',

@@ -19,6 +19,7 @@ export const oneCluster = defineCheck({
   phase: 'always',
   // If there are two clusters, no metadata is read, because it could belong to either.
   explains: ['RP6004'],
+  explainsOutages: ['split'],
   messages: {
     split: {
       summary: 'There are {count} clusters instead of one',

@@ -17,6 +17,7 @@ export const provisioningComplete = defineCheck({
   absence: { spared: ['register', 'idents', 'logs', 'table'] },
   settleMs: 30_000,
   transitional: true,
+  explainsOutages: ['starting'],
   messages: {
     'keys-missing': {
       summary: 'Provisioning did not finish: {keys} {keys|is|are} missing',

@@ -1,0 +1,41 @@
+import type { Finding, WaivedBy } from './finding.ts'
+
+/** All standings of a finding. */
+export const standings = ['counted', 'waived', 'transient', 'folded', 'info', 'advisory'] as const
+
+/**
+ * `counted` if a finding affects the result, or else the first reason why it does not. `folded`: another finding causes it. `info`: it is
+ * a note. `advisory`: the profile lets it pass.
+ */
+export type Standing = (typeof standings)[number]
+
+/** What decides the standing. Leave out a property to ask what the standing would be without it. */
+export interface Circumstances
+  extends Pick<Finding, 'severity'>, Partial<Pick<Finding, 'confirmation' | 'waiver' | 'causedBy'>> {
+  readonly advisory?: true | undefined
+}
+
+/** The only place that decides whether a finding affects the result. */
+export const standingOf = ({
+  waiver,
+  confirmation,
+  causedBy,
+  severity,
+  advisory,
+}: Circumstances): Standing => {
+  if (waiver != null) return 'waived'
+  if (confirmation === 'transient') return 'transient'
+  if (causedBy != null) return 'folded'
+  if (severity === 'info') return 'info'
+  return advisory === true ? 'advisory' : 'counted'
+}
+
+/** Whether a finding affects the verdict and the exit code. */
+export const isCounted = (finding: Circumstances): boolean => standingOf(finding) === 'counted'
+
+/** A finding that would count without its waiver. */
+export type WaivedFinding = Finding & { readonly waiver: WaivedBy }
+
+/** Whether a finding would count without its waiver. */
+export const isHiddenByWaiver = (finding: Finding): finding is WaivedFinding =>
+  finding.waiver !== null && isCounted({ ...finding, waiver: null })
