@@ -4,7 +4,7 @@ import type { InferredFlags } from '@oclif/core/interfaces'
 import type { LoadedConfig } from '@restate-preflight/config'
 import { allClustersFormatNames, formatNames } from '@restate-preflight/reporters/formats'
 import { PreflightCommand } from '../running/base-command.ts'
-import { checkCluster } from '../check/check-cluster.ts'
+import { checkTarget } from '../check/check-target.ts'
 import { startRun } from '../running/command-run.ts'
 import { formatsFor } from '../compat/formats.ts'
 import {
@@ -98,29 +98,17 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     const outputs = parseOutputs(given.output, formatsFor(given.output))
     const prepared = await prepare(loaded, given)
     const settings = flags.from === undefined ? await withTargetFor(prepared.plan, given) : given
-    const { plugins } = prepared
-    const waivers = await waiversOf(loaded, settings, plugins)
     const earlier = flags.since === undefined ? undefined : await readRecording(flags.since)
-    using run = startRun(flags, settings, { prepared })
-    const { streams, signal, progress } = run
-    const history = flags.record ? await import('../history/recorder.ts') : undefined
-    const { report, recording } = await checkCluster({
-      settings,
+    const { report, recording } = await checkTarget(settings, {
+      loaded,
+      flags,
       prepared,
-      waivers,
       tool: this.tool,
-      open: run.open,
-      openRecorder: history && (() => history.openRecorder(settings, streams.stderr)),
       earlier,
-      signal,
-      progress,
     })
-    process.exitCode = report.gate.exitCode
-    const { sayUnwritten, sayWritten, writeFormats } = await import('../output/write-formats.ts')
-    const context = { flags, stdout: streams.stdout, plugins, env: process.env }
-    const failures = await writeFormats(outputs, run.completed(report), context)
+    const { publishReport, sayWritten } = await import('../output/write-formats.ts')
+    const failures = await publishReport(outputs, report, { flags, plugins: prepared.plugins })
     if (!flags.problems) await sayWritten(outputs, report, failures)
-    sayUnwritten(failures, streams.stderr)
     // Last, because an error must not prevent the reports.
     if (flags['save-snapshot'] !== undefined)
       writeOutput(`${JSON.stringify(recording)}\n`, flags['save-snapshot'])

@@ -204,6 +204,7 @@ export const outputFlags = {
 }
 
 export interface OutputFlags {
+  readonly 'no-color'?: boolean
   readonly problems: boolean
   readonly verbose: boolean
 }

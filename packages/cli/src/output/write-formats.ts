@@ -12,7 +12,7 @@ import { type AnyFormat, anyFormatOf } from '../compat/formats.ts'
 import { describeError, exitCodeFor } from '../running/errors.ts'
 import type { OutputFlags } from '../flags/flags.ts'
 import { writeOutput, type Output } from './outputs.ts'
-import type { StreamTraits } from './streams.ts'
+import { standardStreams, type StreamTraits } from './streams.ts'
 
 interface FormatContext {
   readonly flags: OutputFlags
@@ -21,6 +21,19 @@ interface FormatContext {
   readonly env: Readonly<Record<string, string | undefined>>
   /** The program that `gate` did not run. */
   readonly program?: string | undefined
+}
+
+/** Sets the exit code of a report, and writes it in all requested formats. Prints and returns the errors. */
+export const publishReport = async (
+  outputs: readonly Output<AnyFormat>[],
+  report: Report,
+  context: Omit<FormatContext, 'stdout' | 'env'>,
+): Promise<readonly unknown[]> => {
+  const { stdout, stderr } = standardStreams(context.flags['no-color'])
+  process.exitCode = report.gate.exitCode
+  const failures = await writeFormats(outputs, report, { ...context, stdout, env: process.env })
+  sayUnwritten(failures, stderr)
+  return failures
 }
 
 /** Writes a report in all requested formats and returns the errors. A failed format does not prevent the others. */

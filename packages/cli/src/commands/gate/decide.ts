@@ -1,0 +1,65 @@
+import type { Settings } from '@restate-preflight/config'
+import { isCounted } from '@restate-preflight/core/host'
+import { gateAgain, type GatePolicy, type Report, systemClock } from '@restate-preflight/engine'
+import { printable } from '@restate-preflight/reporters/formats'
+import { onSameCluster } from '../../advice/same-cluster.ts'
+import { type CheckRequest, checkTarget } from '../../check/check-target.ts'
+import { prepareForGate, wantedOf } from '../../check/prepare.ts'
+import { expectedIn } from '../../compat/files.ts'
+import { readReport } from '../../connect/source.ts'
+import { type ChosenSettings, withTargetFor } from '../../connect/with-nodes.ts'
+import { withCustomNotes } from '../../plugins/custom-notes.ts'
+
+interface GateRequest extends CheckRequest {
+  readonly policy: GatePolicy
+}
+
+/** The command probably deploys to the cluster of Restate's CLI, so that must pass too. Returns the report that decides. */
+export const checkTargets = async (
+  given: Settings,
+  request: GateRequest,
+  waitMs: number | undefined,
+): Promise<Report> => {
+  const { loaded, flags, prepared, policy } = request
+  const startedMs = performance.now()
+  const waits = waitMs !== undefined
+  const { elsewhere, ...settings }: ChosenSettings =
+    flags.from === undefined ? await withTargetFor(prepared.plan, given, { waits }) : given
+  const wait = waits ? { forMs: waitMs, onObstacle } : undefined
+  const { report } = await checkTarget(settings, { ...request, wait })
+  if (elsewhere === undefined || !report.gate.passed) return report
+  const leftMs = Math.round((waitMs ?? 0) - (performance.now() - startedMs))
+  const other = await checkTarget(elsewhere, {
+    ...request,
+    prepared: await prepareForGate(loaded, elsewhere),
+    flags: { ...flags, record: false },
+    // The Admin API alone cannot give results for the checks of nodes.
+    policy: { ...policy, policy: { ...policy.policy, requiredChecks: [] } },
+    wait: leftMs > 0 ? { forMs: leftMs, onObstacle } : undefined,
+  })
+  return other.report.gate.passed ? report : other.report
+}
+
+/** Applies the rules of the gate to the report of an earlier run. */
+export const judgeSavedReport = async (
+  file: string,
+  settings: Settings,
+  { loaded, flags, prepared, policy }: GateRequest,
+): Promise<Report> => {
+  const saved = await readReport(file)
+  const report = gateAgain(saved, policy, {
+    ofDeployment: prepared.plan.ofDeployment,
+    nowMs: systemClock.now(),
+    wanted: expectedIn(saved, wantedOf(prepared), { named: settings.select, config: loaded.config }),
+  })
+  return onSameCluster(withCustomNotes(report, prepared, settings), flags, settings)
+}
+
+/** Prints the title of the finding that fails the gate, or else the first reason of the gate. */
+const onObstacle = ({ gate: { reasons }, findings }: Report): void => {
+  const [reason] = reasons
+  const finding = findings.find((one) => isCounted(one) && reason?.checks.includes(one.check))
+  const isFailing = reason?.rule === 'fail-on' || reason?.rule === 'deployment-allowed'
+  const obstacle = (isFailing ? finding?.summary : undefined) ?? reason?.text ?? 'unknown reason'
+  process.stderr.write(`… gate not passed yet: ${printable(obstacle)}\n`)
+}
