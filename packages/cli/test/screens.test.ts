@@ -92,7 +92,7 @@ describe('the report of a healthy cluster', () => {
     expect(lines.length).toBeLessThanOrEqual(24)
     expect(lines.filter((line) => [...line].length > 80)).toEqual([])
     expect(lines.filter((line) => line.startsWith('NOTE'))).toHaveLength(3)
-    expect(lines).toContain('  ✓ acme           A    9 notes')
+    expect(lines).toContain('  ✓ acme           A    9 passed')
   })
 
   it('lists each check with its sentence under its plugin with -v, and skipped checks by reason', async () => {

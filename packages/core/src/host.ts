@@ -43,7 +43,14 @@ export { compareSeverity, type Confirmation, type WaivedBy, worstSeverity } from
 export { type FindingText, inSingular, placeholdersIn, textsIn } from './checks/message.ts'
 export { resolveOptions } from './checks/option.ts'
 export { plainJson } from './checks/plain-json.ts'
-export { isCounted, isHiddenByWaiver, type Standing, standingOf, standings } from './checks/standing.ts'
+export {
+  isCounted,
+  isHiddenByWaiver,
+  loweringGrade,
+  type Standing,
+  standingOf,
+  standings,
+} from './checks/standing.ts'
 export { collectorsOf, pluginApiVersion, pluginDefect } from './checks/plugin.ts'
 export { renderMessage } from './checks/render-message.ts'
 export { isStandardSchema } from './checks/standard-schema.ts'

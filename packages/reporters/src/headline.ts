@@ -35,7 +35,7 @@ const gapsOf = (report: Report): string => {
   if (cluster.impact.problem === null) return notExaminedText(report)
   if (!gate.passed) return ''
   const where = findings.some(({ waiver }) => waiver !== null) ? '' : ` in the profile ${run.profile}`
-  return `This outage does not count${where}. ${notExaminedText(report)}`.trim()
+  return `This outage does not affect the result${where}. ${notExaminedText(report)}`.trim()
 }
 
 /** The parts of the cluster that a run has not seen, in sentences. */

@@ -194,6 +194,7 @@ const runLines = (page: Page, runs: readonly HistoryRun[]): Block => {
 const columns: readonly Column<HistoryRun>[] = [
   { title: 'RUN', text: ({ id }) => shortId(id), rank: 0 },
   { title: 'TIME (UTC)', text: ({ endedAt }) => timeOf(endedAt), rank: 0 },
+  { title: 'GRADE', text: ({ grade }) => grade ?? '–', rank: 0 },
   { title: 'VERDICT', text: ({ verdict }) => verdict, rank: 0 },
   { title: 'FINDINGS', text: ({ findings }) => String(findings), alignRight: true, rank: 0 },
   { title: 'CLUSTER', text: ({ state }) => state, rank: 1 },

@@ -1,7 +1,8 @@
 /** The parts of the HTML report, for other pages about clusters. */
 export { eventText, registrationText, unlistedText, versionsText } from './history.ts'
 export { callMarks, callTable, serviceTable } from './html/calls.ts'
-export { findingCard } from './html/findings.ts'
+export { findingCard, isProminent } from './html/findings.ts'
+export { countedFirst } from './standing.ts'
 export { hero } from './html/hero.ts'
 export { html as htmlReport } from './html/html.ts'
 export { breakable, glyph, html, type Markup, prose, section, wideTable } from './html/markup.ts'

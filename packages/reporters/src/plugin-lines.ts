@@ -1,11 +1,21 @@
 import { agree } from '@restate-preflight/core'
-import { type CheckResult, type PluginReport, pluginsOf, type Report } from '@restate-preflight/engine'
+import {
+  type CheckReport,
+  type CheckResult,
+  isIncomplete,
+  type PluginReport,
+  pluginsOf,
+  type Report,
+} from '@restate-preflight/engine'
+import { isCounted, loweringGrade, pluginOf } from '@restate-preflight/core/host'
 import type { ScreenMark } from './pretty/page.ts'
+import { namesIn } from './node-names.ts'
+import { listed } from './pretty/layout.ts'
 
 /** What every format shows about a plugin. */
 export interface PluginLine extends PluginReport {
   readonly mark: Pick<ScreenMark, 'glyph' | 'tone'>
-  /** Its counts in words: `33 passed`, `1 note`. */
+  /** Its results in words: `32 passed`, `2 failed`, `without n3`. Empty if it had nothing to examine. */
   readonly parts: readonly string[]
 }
 
@@ -17,7 +27,7 @@ export interface UncheckedPlugins {
 
 /** Explains the letters. */
 export const gradeScale =
-  'A grade names the worst finding that counts: A none, B low, C medium, D high, F critical.'
+  'The worst finding that is not waived sets the grade: A none, B low, C medium, D high, F critical.'
 
 /** Introduces `customChecks.configuration`. */
 export const configurationAdvice = 'To let these checks stop the gate, set this in the configuration:'
@@ -26,7 +36,7 @@ export const configurationAdvice = 'To let these checks stop the gate, set this 
 export const checkedPlugins = (report: Report): readonly PluginLine[] =>
   pluginsOf(report)
     .filter(wasChecked)
-    .map((plugin) => ({ ...plugin, mark: markPlugin(plugin, report), parts: countTexts(plugin) }))
+    .map((plugin) => ({ ...plugin, mark: markPlugin(plugin, report), parts: summarize(plugin, report) }))
 
 /** The other plugins, grouped by reason. */
 export const uncheckedPlugins = (report: Report): readonly UncheckedPlugins[] => {
@@ -41,6 +51,39 @@ export const uncheckedText = ({ reason }: UncheckedPlugins): string =>
 
 const wasChecked = ({ counts }: PluginReport): boolean =>
   Object.entries(counts).some(([result, count]) => result !== 'skipped' && count > 0)
+
+/** Whether the checks of a plugin have run, but had nothing to examine. */
+export const isIdle = ({ grade, counts }: PluginReport): boolean =>
+  grade === null && problems.every((result) => counts[result] === 0)
+
+const problems = ['critical', 'high', 'medium', 'low', 'advisory', 'consequence', 'unknown'] as const
+
+/** The checks without a result. One that has run on all nodes but those that the line of its plugin names has a result. */
+export const unknownChecks = (report: Report): readonly CheckReport[] =>
+  pluginsOf(report).flatMap((plugin) =>
+    report.checks.filter((check) => pluginOf(check.id) === plugin.name && isUnknown(check, plugin)),
+  )
+
+const isUnknown = (check: CheckReport, { unreadNodes }: PluginReport): boolean =>
+  isIncomplete(check) && (unreadNodes === undefined || check.targets.judged === 0)
+
+/** At most three counts. A check whose findings are waived has neither passed nor failed. */
+const summarize = (plugin: PluginReport, report: Report): readonly string[] => {
+  if (isIdle(plugin)) return []
+  const failed = new Set(loweringGrade(report.findings).map(({ check }) => check))
+  const found = report.findings.filter(({ severity, confirmation }) => isCounted({ severity, confirmation }))
+  const counts = { passed: 0, failed: 0, unknown: 0 }
+  for (const check of report.checks) {
+    if (pluginOf(check.id) !== plugin.name || check.outcome === 'skipped') continue
+    if (failed.has(check.id)) counts.failed += 1
+    else if (isUnknown(check, plugin)) counts.unknown += 1
+    else if (found.every((one) => one.check !== check.id)) counts.passed += 1
+  }
+  const parts = Object.entries(counts).flatMap(([result, count]) => (count > 0 ? `${count} ${result}` : []))
+  if (plugin.unreadNodes !== undefined)
+    parts.push(`without ${listed(plugin.unreadNodes.map(namesIn(report)))}`)
+  return parts.length === 0 ? ['its findings are waived'] : parts
+}
 
 /** The order in which the counts are shown. */
 const results = [
@@ -58,7 +101,7 @@ const results = [
   'skipped',
 ] as const satisfies readonly CheckResult[]
 
-/** The counts of a plugin in words: `33 passed`, `1 note`. */
+/** All counts of a plugin in words: `33 passed`, `1 note`. */
 export const countTexts = ({ counts, advisory }: PluginReport): readonly string[] => {
   const texts: string[] = []
   for (const result of results) {
@@ -70,10 +113,13 @@ export const countTexts = ({ counts, advisory }: PluginReport): readonly string[
   return texts
 }
 
-const markPlugin = ({ name, grade, counts }: PluginReport, report: Report): PluginLine['mark'] => {
-  const isStopping = stoppingChecks(report).some((id) => id.startsWith(`${name}/`))
-  if (grade === 'D' || grade === 'F' || (grade !== null && isStopping)) return { glyph: '✗', tone: 'bad' }
+const markPlugin = (plugin: PluginReport, report: Report): PluginLine['mark'] => {
+  const { name, grade, counts } = plugin
+  if (isIdle(plugin)) return { glyph: '–', tone: 'faint' }
   if (grade === null && counts.unknown > 0) return { glyph: '?', tone: 'warning' }
+  const isStopping = stoppingChecks(report).some((id) => pluginOf(id) === name)
+  const isSevere = (grade === 'D' || grade === 'F') && !report.gate.passed && plugin.advisory !== true
+  if (isStopping || isSevere) return { glyph: '✗', tone: 'bad' }
   const isClean = grade === 'A' && counts.advisory + counts.waived + counts.consequence === 0
   return isClean ? { glyph: '✓', tone: 'good' } : { glyph: '▲', tone: 'warning' }
 }

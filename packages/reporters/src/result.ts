@@ -1,7 +1,13 @@
 import { hasOpenTargets, type Report, type Verdict } from '@restate-preflight/engine'
-import { counted, list, severities } from '@restate-preflight/core'
-import { isCustomCheck, standingOf } from '@restate-preflight/core/host'
-import { checkedPlugins, uncheckedPlugins } from './plugin-lines.ts'
+import { agree, counted, type Finding, list, severities } from '@restate-preflight/core'
+import {
+  compareSeverity,
+  isCustomCheck,
+  isHiddenByWaiver,
+  pluginOf,
+  standingOf,
+} from '@restate-preflight/core/host'
+import { checkedPlugins, isIdle, uncheckedPlugins } from './plugin-lines.ts'
 import { hasReservations } from './reservations.ts'
 
 /** Why the gate passed or failed, in one line that programs may read: `Failed: 1 high finding · grade D · exit 1`. */
@@ -18,17 +24,39 @@ export const resultText = (report: Report): string => {
 /** The last line of a report for people: `Failed: grade D · 1 high finding · exit 1`. */
 export const gradedResultText = (report: Report): string => {
   const { gate, grade } = report
-  const parts = [reasonOf(report), `exit ${gate.exitCode}`].filter((part) => part !== '')
-  if (grade.letter !== null) parts.unshift(`grade ${grade.letter}${gate.passed ? gradedPart(report) : ''}`)
-  return `${resultWord(report)}: ${parts.join(' · ')}`
+  const advisory = report.findings.filter((finding) => standingOf(finding) === 'advisory')
+  const waived = report.findings.filter(({ advisory: _, ...finding }) => isHiddenByWaiver(finding))
+  const isExcused = gate.passed && advisory.length > 0 && grade.letter !== null
+  const parts: string[] = []
+  if (isExcused) parts.push(explainPass(advisory, report))
+  else if (grade.letter !== null) parts.push(`grade ${grade.letter}${gate.passed ? gradedPart(report) : ''}`)
+  else if (gate.passed) parts.push('no grade')
+  parts.push(reasonOf(report))
+  if (!isExcused && advisory.length > 0) parts.push(`${advisory.length} advisory`)
+  if (waived.length > 0) parts.push(`${waived.length} waived`)
+  parts.push(`exit ${gate.exitCode}`)
+  const result = isExcused ? `Passed with grade ${grade.letter}` : resultWord(report)
+  return `${result}: ${parts.filter((part) => part !== '').join(' · ')}`
 }
 
-/** ` for services`, if built-in plugins were not checked. */
+/** Why the gate passes in spite of these advisory findings. */
+const explainPass = (advisory: readonly Finding[], { run }: Report): string => {
+  const isOfServices = advisory.every(({ check }) => pluginOf(check) === 'services')
+  const isBroken = advisory.some(({ severity }) => compareSeverity(severity, 'high') >= 0)
+  if (run.profile === 'pre-deploy' && isOfServices && isBroken)
+    return 'a broken service does not block its fix'
+  return `${counted(advisory.length, 'finding')} ${agree(advisory.length, 'is', 'are')} advisory in ${run.profile}`
+}
+
+/** ` for services`, if built-in plugins were not checked, or a plugin lacks results. */
 const gradedPart = (report: Report): string => {
-  const isPartial = uncheckedPlugins(report).some(({ names }) =>
-    names.some((name) => !isCustomCheck(`${name}/*`)),
-  )
-  return isPartial ? ` for ${list(checkedPlugins(report).map(({ name }) => name))}` : ''
+  const checked = checkedPlugins(report).filter((plugin) => !isIdle(plugin))
+  const graded = checked.filter(({ grade }) => grade !== null).map(({ name }) => name)
+  const isPartial =
+    graded.length < checked.length ||
+    uncheckedPlugins(report).some(({ names }) => names.some((name) => !isCustomCheck(`${name}/*`)))
+  const isOfGraded = checked.some(({ grade }) => grade === report.grade.letter)
+  return isPartial && isOfGraded ? ` for ${list(graded)}` : ''
 }
 
 const resultWord = ({ verdict, gate }: Report): string => {

@@ -18,7 +18,7 @@ export const standingText = (finding: Finding, report: Pick<Report, 'findings'>)
     case 'info':
       return 'informational'
     case 'advisory':
-      return `${finding.severity}, but does not count in this profile`
+      return `${finding.severity}, but does not affect the result in this profile`
   }
 }
 

@@ -1,7 +1,13 @@
 import { parseAddresses, parseAdminUrl } from '@restate-preflight/cluster'
 import { preflight, PreflightError } from '@restate-preflight/core'
 import { nearestWord, type Settings } from '@restate-preflight/config'
-import type { ForecastReport, HistoryReport, Report, TrendReport } from '@restate-preflight/engine'
+import type {
+  ForecastReport,
+  HistoryReport,
+  HistoryRun,
+  Report,
+  TrendReport,
+} from '@restate-preflight/engine'
 import {
   forecastReport,
   type History,
@@ -71,7 +77,14 @@ export const recordedHistory = async (
   page: HistoryPage,
 ): Promise<HistoryReport> => {
   await using history = await openRecorded(settings)
-  return await historyReport(history, await recordedCluster(history, settings), from, page)
+  const report = await historyReport(history, await recordedCluster(history, settings), from, page)
+  const runs: HistoryRun[] = []
+  for (const run of report.runs) {
+    // A damaged report must not hide the other runs. `history show` names the damage.
+    const stored = await history.report(run.id).catch(() => null)
+    runs.push({ ...run, grade: stored?.grade.letter ?? null })
+  }
+  return { ...report, runs }
 }
 
 /**

@@ -39,3 +39,15 @@ export type WaivedFinding = Finding & { readonly waiver: WaivedBy }
 /** Whether a finding would count without its waiver. */
 export const isHiddenByWaiver = (finding: Finding): finding is WaivedFinding =>
   finding.waiver !== null && isCounted({ ...finding, waiver: null })
+
+/**
+ * The findings that lower the grade. The grade describes the cluster, so advisory findings and consequences are among them, unless they or
+ * their causes are waived.
+ */
+export const loweringGrade = (findings: readonly Finding[]): readonly Finding[] => {
+  const waived = new Set(findings.filter((one) => standingOf(one) === 'waived').map(({ id }) => id))
+  return findings.filter(
+    ({ severity, confirmation, waiver, causedBy }) =>
+      isCounted({ severity, confirmation, waiver }) && (causedBy === null || !waived.has(causedBy)),
+  )
+}

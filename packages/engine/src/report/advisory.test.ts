@@ -36,7 +36,7 @@ describe('an advisory check', () => {
   it('shows its findings, and the gate passes', async () => {
     expect(await run(aged(9_000))).toMatchObject({
       verdict: 'ok',
-      grade: { letter: 'A' },
+      grade: { letter: 'F' },
       gate: { exitCode: 0, reasons: [{ rule: 'advisory', checks: ['test/shown'] }] },
       checks: [
         { id: 'test/counted', required: true },

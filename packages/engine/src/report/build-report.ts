@@ -26,7 +26,7 @@ import {
   worstSeverity,
 } from '@restate-preflight/core/host'
 import { firstReasons } from './first-names.ts'
-import { gradeOf, gradeMarkOf } from './grade.ts'
+import { gradeMarkOf } from './grade.ts'
 import type { GatePolicy } from './verdict.ts'
 import type { WaiverSet } from '../waive/waiver.ts'
 import { holdingIn, waiversInUse } from '../waive/waivers-in-use.ts'
@@ -56,7 +56,7 @@ import {
   type StatusReport,
 } from './report.ts'
 import { withClues } from './unusual/with-clues.ts'
-import { withPluginGrades } from './plugin-grades.ts'
+import { withGrades } from './plugin-grades.ts'
 import { withPods } from './pods.ts'
 
 /** The input of a report. */
@@ -129,7 +129,7 @@ export const buildReport = (input: ReportInput): Report => {
     { findings, checks, coverage, partitions, state, abortedBy, nowMs, ageMs: nowMs - endedMs },
     policy,
   )
-  return withPluginGrades({
+  return withGrades({
     schemaVersion: reportSchemaVersion,
     tool: input.tool,
     run: {
@@ -148,7 +148,7 @@ export const buildReport = (input: ReportInput): Report => {
     evidence: partitions,
     cluster: seen,
     verdict,
-    grade: gradeOf(gradeMarkOf(graded), verdict === 'inconclusive'),
+    grade: { ...gradeMarkOf(graded), wouldBe: null },
     coverage,
     gate,
     waivers:

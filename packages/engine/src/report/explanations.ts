@@ -1,5 +1,5 @@
 import type { ErrorRecord, Finding, Snapshot } from '@restate-preflight/core'
-import { isCounted, isHiddenByWaiver } from '@restate-preflight/core/host'
+import { isCounted, isHiddenByWaiver, standingOf } from '@restate-preflight/core/host'
 import type { JudgedCheck } from './judged-check.ts'
 
 /**
@@ -17,6 +17,7 @@ export const explanations = (
   const candidates = [
     ...asRoots.filter(({ root }) => isCounted(root)),
     ...asRoots.filter(({ root }) => isHiddenByWaiver(root)),
+    ...asRoots.filter(({ finding }) => standingOf(finding) === 'advisory'),
   ].map(({ finding }) => finding)
   return ({ code, target }) => {
     const node = target === null ? null : (addresses.get(target) ?? target)

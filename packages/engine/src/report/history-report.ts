@@ -1,6 +1,7 @@
 import type { Instant } from '@restate-preflight/core/model'
 import type { RegistrationReport } from './overview/services.ts'
 import type { ReportSchemaVersion } from './report.ts'
+import type { Letter } from './grade.ts'
 
 /** What recorded runs show about a cluster over time. Within a major version, fields are only added. */
 export interface HistoryReport {
@@ -92,6 +93,8 @@ export interface HistoryRun {
   readonly endedAt: Instant
   readonly profile: string
   readonly verdict: string
+  /** Null if the run has no grade, or its report is no longer kept. Only the command `history` sets it. */
+  readonly grade?: Letter | null
   readonly state: string
   /** Number of findings that count. */
   readonly findings: number

@@ -50,19 +50,37 @@ describe('the grade of a plugin', () => {
     },
   )
 
-  it('is withheld if a required check is unknown, unless a finding fails the gate', async () => {
+  it('is withheld if a check is unknown, unless it has a high finding', async () => {
     const gradeWith = async (other: Check) => (await run([broken('test/broken'), other])).plugins?.[1]
     expect(await gradeWith(passing('test/fine'))).toMatchObject({
       grade: null,
-      reason: 'required checks could not run',
+      reason: 'some checks could not run',
       counts: { passed: 1, unknown: 1 },
     })
     expect(await gradeWith(young('test/found', 0, 'high'))).toMatchObject({ grade: 'D' })
   })
 
-  it('is not A next to an advisory finding', async () => {
+  it('is withheld if an optional check is unknown', async () => {
+    const report = await run([{ ...broken('test/broken'), required: false }, passing('test/fine')])
+    const audited = gateAgain(report, { ...policy, failOnUnknown: 'any' }, { nowMs: 0 })
+    expect([report, audited].map(({ gate, plugins }) => [gate.exitCode, plugins?.[1]?.grade])).toEqual([
+      [0, null],
+      [3, null],
+    ])
+  })
+
+  it('corrects the grade of a saved report whose advisory finding had none', async () => {
+    const report = await run([young('test/found', 0, 'high')], { advisory: ['test'] })
+    const saved = { ...report, grade: { letter: 'A', score: 100, wouldBe: null } } as const
+    expect(gateAgain(saved, policy, { nowMs: 0 })).toMatchObject({
+      grade: { letter: 'D' },
+      gate: { exitCode: 0 },
+    })
+  })
+
+  it('is lowered by an advisory finding', async () => {
     const gradeWith = async (check: Check) => (await run([check], { advisory: ['test'] })).plugins?.[1]
-    expect(await gradeWith(young('test/found', 0, 'high'))).toMatchObject({ grade: null, advisory: true })
+    expect(await gradeWith(young('test/found', 0, 'high'))).toMatchObject({ grade: 'D', advisory: true })
     expect(await gradeWith(passing('test/fine'))).toMatchObject({ grade: 'A', advisory: true })
   })
 

@@ -1,23 +1,25 @@
-import type { Finding } from '@restate-preflight/core'
+import { compareText, type Finding } from '@restate-preflight/core'
 import {
   builtinNamespaces,
   compareSeverity,
   isCounted,
+  loweringGrade,
   pluginOf,
   standingOf,
   worstSeverity,
 } from '@restate-preflight/core/host'
-import { isAwaited, isIncomplete } from './gate.ts'
-import { letterOf } from './grade.ts'
+import { isIncomplete } from './gate.ts'
+import { currentMark, gradeOf, letterOf } from './grade.ts'
 import type { CheckCounts, CheckResult, PluginReport } from './plugin-report.ts'
 import type { CheckReport, Report } from './report.ts'
-import { fails, type GatePolicy } from './verdict.ts'
 
-/** Adds the grades of the plugins, or updates them after a change of the checks or the gate. */
-export const withPluginGrades = (report: Report): Report => ({
-  ...report,
-  plugins: gradePlugins(report),
-})
+/** Grades the plugins and the run, also after a change of the checks or the gate. A run gets no A if none of its plugins has a grade. */
+export const withGrades = (report: Report): Report => {
+  const plugins = gradePlugins(report)
+  const mark = currentMark(report.grade, report.findings)
+  const isUnfounded = mark.letter === 'A' && plugins.every(({ grade }) => grade === null)
+  return { ...report, plugins, grade: gradeOf(mark, report.verdict === 'inconclusive' || isUnfounded) }
+}
 
 /** The plugins of a report. For reports of earlier versions, they are graded now. */
 export const pluginsOf = (report: Report): readonly PluginReport[] => report.plugins ?? gradePlugins(report)
@@ -53,14 +55,17 @@ const gradePlugin = (name: string, checks: readonly CheckReport[], report: Repor
   const byCheck = Map.groupBy(findings, ({ check }) => check)
   const counts = { ...noChecks }
   for (const check of checks) counts[resultOfCheck(check, byCheck.get(check.id) ?? [])] += 1
-  const worst = worstSeverity(findings.filter(isCounted).map(({ severity }) => severity)) ?? 'info'
-  const reason = whyNoGrade({ checks, findings, worst }, report)
+  const lowering = loweringGrade(report.findings).filter(({ check }) => pluginOf(check) === name)
+  const worst = worstSeverity(lowering.map(({ severity }) => severity)) ?? 'info'
+  const unreadNodes = findUnreadNodes(checks, report.findings)
+  const reason = whyNoGrade({ name, checks, lowering, isCovered: unreadNodes !== null }, report)
   const ran = checks.filter(({ outcome }) => outcome !== 'skipped')
   const isAdvisory = ran.length > 0 && ran.every(({ advisory }) => advisory === true)
   return {
     name,
     grade: reason === null ? letterOf(worst) : null,
     reason,
+    ...(reason === null && unreadNodes !== null && unreadNodes.length > 0 && { unreadNodes }),
     ...(isAdvisory && { advisory: true }),
     counts,
   }
@@ -81,29 +86,49 @@ const noChecks = {
   passed: 0,
 } satisfies CheckCounts
 
-interface PluginResults {
-  readonly checks: readonly CheckReport[]
-  readonly findings: readonly Finding[]
-  /** The highest severity of the counted findings; `info` if there are none. */
-  readonly worst: Finding['severity']
+/** The nodes that these checks lack. Null unless a finding explains each gap, and each check has run on the other nodes. */
+const findUnreadNodes = (
+  checks: readonly CheckReport[],
+  findings: readonly Finding[],
+): readonly string[] | null => {
+  const unread = new Set<string>()
+  for (const check of checks.filter(isIncomplete)) {
+    for (const { target, error, causedBy } of check.unknown) {
+      const cause = findings.find(({ id }) => id === causedBy)
+      const nodes = cause?.targets.filter(({ kind }) => kind === 'node') ?? []
+      // A check that compares all nodes has a single target, so its error names the node.
+      const lacksOnlyNode =
+        target.kind === 'cluster' ? nodes.some(({ id }) => id === error.target) : check.targets.judged > 0
+      if (nodes.length === 0 || !lacksOnlyNode) return null
+      for (const { id } of nodes) unread.add(id)
+    }
+  }
+  return [...unread].sort(compareText)
 }
 
-/** A grade is withheld if it could be too good. As for the whole run, a finding that fails the gate settles the matter. */
-const whyNoGrade = ({ checks, findings, worst }: PluginResults, report: Report): string | null => {
+interface PluginResults {
+  readonly name: string
+  readonly checks: readonly CheckReport[]
+  readonly lowering: readonly Finding[]
+  /** Whether its checks have run on everything but nodes that a finding is about. */
+  readonly isCovered: boolean
+}
+
+/** A grade is withheld if it could be too good. A D or an F for a cause that the plugin has found is bad enough to be shown anyway. */
+const whyNoGrade = ({ name, checks, lowering, isCovered }: PluginResults, report: Report): string | null => {
   if (checks.every(({ outcome }) => outcome === 'skipped')) return commonReason(checks)
-  const failOn = report.gate.rules.find(({ name }) => name === 'fail-on')?.limit ?? 'high'
-  if (worst !== 'info' && fails(worst, failOn as GatePolicy['failOn'])) return null
+  if (lowering.some((one) => one.causedBy === null && compareSeverity(one.severity, 'high') >= 0)) return null
   if (checks.every(({ targets }) => targets.judged === 0)) return 'no check could run'
-  if (checks.some((check) => (check.required && isIncomplete(check)) || isAwaited(check, report)))
-    return 'required checks could not run'
-  if (checks.some((check) => check.advisory === true && isIncomplete(check))) return 'checks could not run'
-  const worse = findings.filter(
-    ({ severity, waiver, confirmation }) =>
-      waiver === null && confirmation !== 'transient' && compareSeverity(severity, worst) > 0,
-  )
-  if (worse.some(({ causedBy }) => causedBy === null)) return 'its findings are advisory'
-  const isOfOtherPlugin = ({ causedBy }: Finding): boolean => findings.every(({ id }) => id !== causedBy)
-  return worse.some(isOfOtherPlugin) ? 'its findings have their cause in another plugin' : null
+  if (!isCovered) return 'some checks could not run'
+  return name === 'services' && lowering.length === 0 ? whyNothingToExamine(report) : null
+}
+
+/** The checks of services pass if they find no bad call, which says nothing without calls. */
+const whyNothingToExamine = ({ cluster: { services }, scope }: Report): string | null => {
+  if (services?.count === 0) return 'no service is registered'
+  if (scope?.services.status === 'examined' && scope.services.isInDoubt === true)
+    return 'the calls were not read'
+  return services?.traffic?.handlers.every(({ calls }) => calls === 0) === true ? 'no calls to check' : null
 }
 
 /** The most frequent reason. Checks that were selected say more than those that were not. */

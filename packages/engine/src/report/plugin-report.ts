@@ -3,10 +3,12 @@ import type { Letter } from './grade.ts'
 /** The result of the checks of one plugin. */
 export interface PluginReport {
   readonly name: string
-  /** The highest severity of its counted findings: A none, B low, C medium, D high, F critical. Null if `reason` is set. */
+  /** The highest severity of its findings that are not waived: A none, B low, C medium, D high, F critical. Null if `reason` is set. */
   readonly grade: Letter | null
   /** Why it has no grade; null if it has one. */
   readonly reason: string | null
+  /** IDs of the nodes that the grade leaves out, because a finding explains why they were not read. */
+  readonly unreadNodes?: readonly string[]
   /** Set if the profile shows the findings of all its checks without counting them. */
   readonly advisory?: true
   /** Its checks by result. Each check is counted once. */

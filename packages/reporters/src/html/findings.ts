@@ -1,11 +1,10 @@
-import { type Action, agree, counted, type Finding, type NameOf } from '@restate-preflight/core'
+import { type Action, counted, type Finding, type NameOf } from '@restate-preflight/core'
 import {
   actionText,
   capitalized,
   commandLines,
   firstSteps,
   isCounted,
-  isHiddenByWaiver,
   standingOf,
 } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
@@ -21,13 +20,17 @@ const maxSteps = 20
 const maxEvidence = 20
 const maxValue = 300
 
-/** The findings that count and the waived ones. The others are collapsed. */
+/** Whether a page shows a finding without a click: it lowers the grade, or would without its waiver. */
+export const isProminent = (finding: Finding): boolean =>
+  isCounted({ ...finding, advisory: undefined, waiver: null })
+
+/** Notes, consequences and transient findings are collapsed. */
 export const findingsSection = (report: Report): Markup => {
   const findings = countedFirst(report.findings)
   const left = findings.length - maxFindings
   if (findings.length === 0) return section('findings', 'Findings', html`<p>None.</p>`)
   const { shown = [], others } = Object.groupBy(findings.slice(0, maxFindings), (finding) =>
-    isCounted(finding) || isHiddenByWaiver(finding) ? 'shown' : 'others',
+    isProminent(finding) ? 'shown' : 'others',
   )
   return section(
     'findings',
@@ -36,9 +39,7 @@ export const findingsSection = (report: Report): Markup => {
     others === undefined
       ? null
       : html`<details>
-          <summary>
-            ${counted(others.length, 'finding')} that ${agree(others.length, 'does', 'do')} not count
-          </summary>
+          <summary>${counted(others.length, 'other finding')}</summary>
           ${others.map((finding) => findingCard(finding, report))}
         </details>`,
     left > 0
@@ -63,17 +64,18 @@ export const stepsSection = ({ cluster, findings }: Report): Markup | null => {
 export const findingCard = (finding: Finding, report: Report, checkUrl?: string): Markup => {
   const { id, severity, check, summary, details, evidence } = finding
   const { glyph: sign, tone } = severityMarks[severity]
-  const counts = standingOf(finding) === 'counted'
+  const standing = standingOf(finding)
+  const isOpen = standing === 'counted' || standing === 'advisory'
   const history = findingHistoryText(finding, report.run.endedAt)
-  return html`<article id="finding-${id}" class="finding ${counts ? tone : ''}">
+  return html`<article id="finding-${id}" class="finding ${isOpen ? tone : ''}">
     <h3>
-      <span class="chip ${counts ? tone : 'faint'}">${glyph(sign)} ${severity}</span>
+      <span class="chip ${isOpen ? tone : 'faint'}">${glyph(sign)} ${severity}</span>
       <span>${prose(summary)}</span>
       ${checkUrl === undefined ? html`<span class="id">${check}</span>` : html`<a class="id" href="${checkUrl}">${check}</a>`}
     </h3>
     <p class="excerpt">${prose(details)}</p>
-    ${counts ? null : html`<p class="faint">Does not count: ${prose(standingText(finding, report))}</p>`}
-    <details ${counts && checkUrl === undefined ? 'open' : null}>
+    ${standing === 'counted' ? null : html`<p class="faint">${prose(capitalized(standingText(finding, report)))}</p>`}
+    <details ${isOpen && checkUrl === undefined ? 'open' : null}>
       <summary>What to do <span class="faint">${history}</span></summary>
       ${stepList(finding.actions)}
       ${textList(findingTexts({ ...finding, actions: [] }, report).filter(([label]) => label !== 'details'))}

@@ -132,7 +132,7 @@ const pluginTable = (report: Report): readonly string[] => {
     ...checkedPlugins(report).map(({ name, grade, reason, mark, parts }) => [
       `${mark.glyph} ${safe(name)}`,
       grade === null ? 'none' : `**${grade}**`,
-      safe(`${parts.join(' · ')}${reason === null ? '' : ` (${reason})`}`),
+      safe([...parts, reason].filter((part) => part !== null).join(' · ')),
     ]),
     ...uncheckedPlugins(report).map((group) => [
       `– ${safe(group.names.join(', '))}`,

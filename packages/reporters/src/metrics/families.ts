@@ -7,7 +7,13 @@ import {
   standingOf,
   standings,
 } from '@restate-preflight/core/host'
-import type { HandlerTraffic, Report, TrafficReport, Verdict } from '@restate-preflight/engine'
+import {
+  type HandlerTraffic,
+  pluginsOf,
+  type Report,
+  type TrafficReport,
+  type Verdict,
+} from '@restate-preflight/engine'
 import type { Family, MetricSample } from './family.ts'
 import { storeFamilies } from './store-families.ts'
 
@@ -58,13 +64,20 @@ export const familiesOf = (report: Report): readonly Family[] => {
       samples: known(grade.wouldBe?.score),
     },
     {
+      name: 'plugin_grade',
+      help: 'Grade of a plugin: 4 for A, 3 for B, 2 for C, 1 for D, 0 for F. Missing if it has no grade.',
+      samples: pluginsOf(report).flatMap(({ name, grade: letter }) =>
+        letter === null ? [] : sample(gradePoints[letter], { plugin: name }),
+      ),
+    },
+    {
       name: 'coverage_ratio',
       help: 'Share of the applicable checks that could run.',
       samples: [sample(Number(coverage.toFixed(4)))],
     },
     {
       name: 'findings',
-      help: 'Findings by severity and status (counted, or the reason why not).',
+      help: 'Findings by severity and status (counted, or the reason why not). Missing if no check could run.',
       samples: findingCounts(report).map(({ labels, value }) => sample(value, labels)),
     },
     {
@@ -89,8 +102,8 @@ export const familiesOf = (report: Report): readonly Family[] => {
     },
     {
       name: 'nodes',
-      help: 'Nodes by state.',
-      samples: nodeStates.map((state) =>
+      help: 'Nodes by state. Missing if no node was read.',
+      samples: (cluster.nodes.length === 0 ? [] : nodeStates).map((state) =>
         sample(cluster.nodes.filter((node) => node.state === state).length, { state }),
       ),
     },
@@ -176,10 +189,13 @@ const handlerFamilies = (traffic: TrafficReport | undefined, labels: Labels): re
   ]
 }
 
+const gradePoints = { A: 4, B: 3, C: 2, D: 1, F: 0 } as const
+
 const verdicts = ['ok', 'degraded', 'failing', 'inconclusive'] as const satisfies Verdict[]
 
 /** All possible combinations, so that a series does not disappear when it becomes zero. */
 const findingCounts = (report: Report): readonly MetricSample[] => {
+  if (report.checks.every(({ targets }) => targets.judged === 0)) return []
   const counts = Map.groupBy(report.findings, (finding) => keyOf(finding.severity, standingOf(finding)))
   return severities
     .flatMap((severity) => standings.map((standing) => ({ severity, standing })))

@@ -4,6 +4,7 @@ import { standingOf } from '@restate-preflight/core/host'
 import { listed, wrap } from './layout.ts'
 import { outcomeMarks } from './marks.ts'
 import { stepsBlock, textWidth, title, type Block, type Page } from './page.ts'
+import { unknownChecks } from '../plugin-lines.ts'
 
 const maxReasons = 3
 
@@ -34,9 +35,9 @@ export const outOfReachLines = (page: Page, { checks, cluster }: Report): Block 
 
 /** The number of omitted findings and checks. */
 export const hiddenText = (report: Report): string => {
-  const { checks, findings, verdict } = report
+  const { findings, verdict } = report
   const unexplained = unexplainedIn(report).length
-  const gaps = unexplained > 0 && verdict !== 'failing' ? 0 : checks.filter(isIncomplete).length
+  const gaps = unexplained > 0 && verdict !== 'failing' ? 0 : unknownChecks(report).length
   const folded = findings.filter(({ causedBy }) => causedBy !== null).length
   const transient = findings.filter((finding) => standingOf(finding) === 'transient').length
   const sentences = [

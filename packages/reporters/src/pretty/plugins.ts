@@ -8,11 +8,14 @@ import { type Block, commandBlock, type Page, stepsBlock, textWidth } from './pa
 export const pluginLines = (page: Page, report: Report): Block => {
   const plugins = checkedPlugins(report)
   const nameWidth = Math.max(0, ...plugins.map(({ name }) => name.length))
-  const graded = plugins.flatMap(({ name, grade, mark, parts: [first = '', ...others] }) => {
+  const graded = plugins.flatMap(({ name, grade, reason, mark, parts }) => {
     const paint = page.style[mark.tone]
     const letter = grade === null ? ' ' : page.style.strong(paint(grade))
     const head = `  ${paint(mark.glyph)} ${padEnd(name, nameWidth)}   ${letter}   `
-    const lines = wrapParts([first, ...others], textWidth(page) - visibleWidth(head) - 1)
+    const lines = wrapParts(
+      parts.length > 0 ? parts : [reason ?? ''],
+      textWidth(page) - visibleWidth(head) - 1,
+    )
     // The first numbers of all plugins are aligned.
     return hanging(
       head,

@@ -48,7 +48,7 @@ export const pretty: Reporter = (original, options = {}) => {
       : openingLines(page, report, isBrief),
     isBrief ? [] : pluginLines(page, report),
     ...problems,
-    // Notes would distract from what has failed. The lines of the plugins count them.
+    // Notes would distract from what has failed.
     isBrief || report.verdict === 'failing' ? [] : noteLines(page, report),
     hidden === '' ? [] : wrap(hidden, textWidth(page)),
     outOfReachLines(page, report),

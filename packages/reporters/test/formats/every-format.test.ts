@@ -3,6 +3,7 @@ import { pluginsOf } from '@restate-preflight/engine'
 import { describe, expect, it } from 'vitest'
 import { type FormatName, formatNames, formatOf, formats } from '../../src/formats.ts'
 import { everyReport, hostileText, large, swapped } from './reports.ts'
+import { checkedPlugins } from '../../src/plugin-lines.ts'
 
 const enormous = deepFreeze(large())
 
@@ -104,13 +105,12 @@ describe.each(everyReport.filter(([name]) => name !== 'hostile'))('the plugins o
       .replaceAll(/\n\n(?=\d)/gu, ' ; ')
       .replaceAll(/<[^>]*>|[\s|*·,]+|\bnone\b/gu, ' ')
       .replaceAll(/ +/gu, ' ')
-    for (const { name, grade, counts } of pluginsOf(report).filter((plugin) => plugin.grade !== null)) {
+    for (const { name, grade, parts } of checkedPlugins(report).filter((plugin) => plugin.grade !== null)) {
       const head = format === 'html' ? `grade ${grade} ${name}` : `${name} ${grade}`
       const [, shown = ''] = new RegExp(`${head}((?: \\d+ [a-z]+)+)`, 'u').exec(text) ?? []
-      const numbers = Object.entries(counts).filter(([, count]) => count > 0)
-      expect(shown.match(/\d+ [a-z]+?(?=s?\b)/gu)?.sort()).toEqual(
-        numbers.map(([result, count]) => `${count} ${result}`).sort(),
-      )
+      expect(shown.trim()).toBe(parts.filter((part) => /^\d/u.test(part)).join(' '))
+      expect(shown).toMatch(/^( \d+ passed)?( \d+ failed)?( \d+ unknown)?$/u)
+      expect(shown.includes('failed')).toBe(grade !== 'A')
     }
   })
 })

@@ -32,9 +32,14 @@ export const alertContentOf = (
   const findings = [...new Set([...added, ...report.findings.filter(isCounted)])]
   const waivers = waiversFor(waived, report)
   const [waiver] = waivers
-  const { effect } = namedHeadline(cluster, report)
+  const error = report.cluster.lifecycle.state === 'no-contact' ? report.errors[0] : undefined
+  const sentences = [namedHeadline(cluster, report).effect]
+  if (error !== undefined) sentences.push(`${error.message} (${error.code}).`)
+  if (added.length > maxNew)
+    sentences.push(`The report has ${counted(added.length - maxNew, 'more new finding')}.`)
   const step =
     (added.length > 0 ? added : findings).flatMap(({ actions }) => actions)[0] ??
+    error?.actions?.[0] ??
     report.cluster.lifecycle.nextSteps[0]
   return {
     verdict: report.verdict,
@@ -42,10 +47,7 @@ export const alertContentOf = (
       report.gate.passed && waiver !== undefined
         ? `${cluster}: ${waiverText(waiver.finding, waiver)}`
         : answerAbout(added, cluster, report, known),
-    effect:
-      added.length > maxNew
-        ? `${effect} The report has ${counted(added.length - maxNew, 'more new finding')}.`
-        : effect,
+    effect: sentences.join(' '),
     findings: findings
       .slice(0, Math.min(Math.max(added.length, maxListed), maxNew))
       .map(({ check, severity, summary, details, actions: [first] }, index) => ({

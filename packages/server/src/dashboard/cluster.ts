@@ -1,13 +1,15 @@
-import { agree, counted, type Finding } from '@restate-preflight/core'
+import { counted, type Finding } from '@restate-preflight/core'
 import type { Report, StatusReport } from '@restate-preflight/engine'
-import { actionText, firstSteps, isCounted, isHiddenByWaiver } from '@restate-preflight/core/host'
+import { actionText, firstSteps } from '@restate-preflight/core/host'
 import type { Headline } from '@restate-preflight/reporters'
 import {
+  countedFirst,
   findingCard,
   glyph,
   gradeTiles,
   hero,
   html,
+  isProminent,
   type Markup,
   nodeTable,
   printable,
@@ -165,11 +167,11 @@ const servicesSection = (cluster: string, report: Report): Markup | null => {
 
 const maxFindings = 20
 
-/** Waived findings are shown. Others that do not count, for example because another one causes them, are collapsed. */
+/** Notes, consequences and transient findings are collapsed. */
 const findingsSection = (report: Report, isChanging: boolean): Markup | null => {
   const articles = (findings: readonly Finding[]) =>
     findings.slice(0, maxFindings).map((finding) => findingCard(finding, report, checkPath(finding.check)))
-  const shown = [...report.findings.filter(isCounted), ...report.findings.filter(isHiddenByWaiver)]
+  const shown = countedFirst(report.findings.filter(isProminent))
   const others = report.findings.filter((finding) => !shown.includes(finding))
   const steps = shown.length === 0 ? stepsOf(report) : null
   if (report.findings.length === 0 && steps === null && !isChanging) return null
@@ -181,9 +183,7 @@ const findingsSection = (report: Report, isChanging: boolean): Markup | null => 
     others.length === 0
       ? null
       : html`<details id="others">
-          <summary>
-            ${counted(others.length, 'finding')} that ${agree(others.length, 'does', 'do')} not count
-          </summary>
+          <summary>${counted(others.length, 'other finding')}</summary>
           ${articles(others)}
         </details>`,
   )

@@ -25,14 +25,17 @@ export const autoProvisionLimited = defineCheck({
       ],
     },
   },
-  run({ target, facts, read, report, notApplicable }) {
+  run({ target, facts, available, read, report, notApplicable }) {
     // Other nodes cannot provision a cluster, whatever their settings.
     const servers = facts.register.nodes.filter(({ roles }) => roles.includes('metadata-server'))
     if (servers.length < 2) return notApplicable('the cluster has only one metadata server')
-    const nodes = servers
-      .map(({ id }) => nodeKey(id))
-      .filter((node) => read('settings', node)['auto-provision'] === 'true')
-    if (nodes.length < 2) return
+    const keys = servers.map(({ id }) => nodeKey(id))
+    const nodes = keys.filter((node) => available('settings').get(node)?.['auto-provision'] === 'true')
+    if (nodes.length < 2) {
+      // Only a pass needs the settings of all servers. `read` ends the check as unknown if one is missing.
+      for (const node of keys) read('settings', node)
+      return
+    }
     const targets = [target, ...nodes.map((id) => ({ kind: 'node' as const, id }))]
     report('several', { nodes }, { targets, magnitude: nodes.length })
   },
