@@ -48,7 +48,10 @@ const results: Reporter = {
       ),
       `npm run test:file -- ${relative(import.meta.dirname, root)} ${relative(root, module.moduleId)}`,
     ].join(' ')
-    store(file, { command, ms: collectDuration + duration, states, failures })
+    const notes = Array.from(module.children.allTests()).flatMap((test) =>
+      test.annotations().map(({ message }) => message),
+    )
+    store(file, { command, ms: collectDuration + duration, states, failures, notes })
   },
   onTestRunEnd: (_modules, unhandled) => {
     if (unhandled.length === 0) return

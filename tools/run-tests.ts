@@ -14,6 +14,8 @@ interface Result {
   readonly ms: number
   readonly states: readonly string[]
   readonly failures: readonly string[]
+  /** The annotations of its tests. */
+  readonly notes?: readonly string[]
 }
 
 const folder = join(import.meta.dirname, '../.vitest/results')
@@ -39,6 +41,7 @@ const results = globSync('**/*.json', { cwd: folder })
   .toSorted((a, b) => b.ms - a.ms)
 for (const { file, ms } of results.filter((result) => result.ms >= 20_000))
   console.log(`${(ms / 1_000).toFixed(1).padStart(7)} s  ${file}`)
+for (const { file, notes = [] } of results) for (const note of notes) console.log(`\n${file}: ${note}`)
 for (const { file, command, failures } of results.filter((result) => result.failures.length > 0)) {
   for (const failure of failures) console.log(`\n✗ ${file}: ${failure}`)
   console.log(`\n  To repeat it: ${command}`)

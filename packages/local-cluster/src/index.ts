@@ -1,4 +1,5 @@
 export { selectedDriver } from './driver.ts'
+export { startClusterAnywhere } from './start-anywhere.ts'
 export { startCluster } from './start-cluster.ts'
 export type { LocalCluster, LocalNode, NodeOptions, NodeRole, StartOptions, DriverName } from './types.ts'
 export { defaultVersion, serverVersions, type ServerVersion } from './versions.ts'

@@ -3,6 +3,7 @@ import { availableVersions, restateBinary, restatectlBinary, serverBinary } from
 import { defaultVersion } from './versions.ts'
 
 restatectlBinary()
+restateBinary()
 serverBinary(defaultVersion)
 if (process.argv.includes('--all')) {
   availableVersions().forEach(restateBinary)

@@ -7,6 +7,9 @@ export type EngineAvailability =
 
 const TIMEOUT_MS = 60_000
 
+const docker = (...args: readonly string[]) =>
+  execa('docker', args, { timeout: TIMEOUT_MS, killSignal: 'SIGKILL', reject: false, stdin: 'ignore' })
+
 /**
  * Whether a Docker engine responds. Uses the docker command, because the guardian also needs it to remove containers after this
  * process has died.
@@ -17,13 +20,23 @@ export async function dockerAvailable(): Promise<EngineAvailability> {
     // there.
     return { available: false, reason: 'the containers driver requires Linux' }
   }
-  const result = await execa('docker', ['version', '--format', '{{.Server.Version}}'], {
-    timeout: TIMEOUT_MS,
-    killSignal: 'SIGKILL',
-    reject: false,
-    stdin: 'ignore',
-  })
-  if (result.exitCode === 0) return { available: true, version: result.stdout.trim() }
+  // Nodes are reached at their addresses on a bridge, which only exists on the host of the engine.
+  const host =
+    process.env['DOCKER_HOST'] ||
+    (await docker('context', 'inspect', '--format', '{{.Endpoints.docker.Host}}')).stdout
+  if (/^(?:tcp|ssh|https?):/u.test(host ?? ''))
+    return { available: false, reason: 'the Docker engine is remote' }
+  const result = await docker('version', '--format', '{{.Server.Version}}')
+  if (result.code === 'ENOENT') return { available: false, reason: 'Docker is not installed' }
+  if (result.exitCode === 0) {
+    const { stdout } = await docker('info', '--format', '{{.OperatingSystem}} {{.SecurityOptions}}')
+    if (/Docker Desktop|rootless/u.test(stdout))
+      return {
+        available: false,
+        reason: 'the networks of Docker Desktop and rootless Docker are not reachable',
+      }
+    return { available: true, version: result.stdout.trim() }
+  }
   const said = result.stderr.trim() || result.shortMessage || 'docker version failed'
   return {
     available: false,
