@@ -15,7 +15,17 @@ const main = async (tag: string | undefined): Promise<number> => {
     )
     return 2
   }
-  await execa('npm', ['run', '--silent', 'build'], { cwd: cli, stdio: 'inherit', timeout: 600_000 })
+  console.error('release: building the command …')
+  const built = await execa('npm', ['run', '--silent', 'build'], {
+    cwd: cli,
+    reject: false,
+    timeout: 600_000,
+  })
+  if (built.failed) {
+    console.error(built.message)
+    return 1
+  }
+  console.error('release: packing and checking the tarball …')
   const folder = join(cli, '../../release')
   rmSync(folder, { recursive: true, force: true })
   mkdirSync(folder)

@@ -65,9 +65,13 @@ function usageOf(name, group) {
 }
 
 /** Without a shell, which would die of Ctrl-C at once: we would report the end while the command still stops its servers. */
-async function runTask({ command }, options) {
+async function runTask({ command, phase }, options) {
   const [program, ...words] = command.split(' ')
-  const code = await run(program, [...words, ...options], { variables: { NODE_COMPILE_CACHE: compileCache } })
+  if (phase !== undefined) console.error(`set-up: ${phase} …`)
+  const code = await run(program, [...words, ...options], {
+    isQuiet: phase !== undefined,
+    variables: { NODE_COMPILE_CACHE: compileCache },
+  })
   if (code !== 0) process.exit(code)
 }
 
@@ -82,7 +86,7 @@ async function install() {
     const code = await run(program, [...words, '--no-audit', '--no-fund', '--loglevel=error'], {
       timeoutMs: installTimeoutMs,
       variables: { PREFLIGHT_SKIP_PREPARE: '1' },
-      stdio: ['ignore', 'ignore', 'inherit'],
+      isQuiet: true,
     })
     if (code !== 0)
       fail(
@@ -129,14 +133,16 @@ function readJson(file) {
  * a terminal signals its whole foreground group, and the npm that runs us repeats the signal; a child that saw all of these
  * would take the second for "stop at once" and leave servers behind.
  */
-function run(command, args, { timeoutMs, stdio = 'inherit', variables }) {
+function run(command, args, { timeoutMs, isQuiet, variables }) {
   return new Promise((resolve) => {
     const child = spawn(command, args, {
       cwd: root,
       env: { ...env, ...variables },
-      stdio,
+      stdio: isQuiet ? ['ignore', 'pipe', 'pipe'] : 'inherit',
       detached: !isWindows,
     })
+    const output = []
+    for (const stream of [child.stdout, child.stderr]) stream?.on('data', (chunk) => output.push(chunk))
     const forward = once((signal) => child.kill(isWindows ? 'SIGTERM' : signal))
     for (const signal of signals) process.on(signal, forward)
     const deadline =
@@ -150,13 +156,14 @@ function run(command, args, { timeoutMs, stdio = 'inherit', variables }) {
     const settle = (code) => {
       clearTimeout(deadline)
       for (const signal of signals) process.off(signal, forward)
-      resolve(code)
+      if (code === 0) resolve(code)
+      else process.stderr.write(Buffer.concat(output), () => resolve(code))
     }
     child.once('error', (error) => {
       console.error(`set-up: cannot start ${command}: ${error.message}`)
       settle(127)
     })
-    child.once('exit', (code, signal) => settle(code ?? 128 + constants.signals[signal]))
+    child.once('close', (code, signal) => settle(code ?? 128 + constants.signals[signal]))
   })
 }
 

@@ -22,6 +22,8 @@ const tasks = {
   slow: { command: 'node slow.mjs' },
   proof: {
     group: {
+      quiet: { about: 'is quiet', phase: 'greeting', command: 'echo hello' },
+      fails: { about: 'is quiet, and fails', phase: 'failing', command: 'node five.mjs' },
       built: { about: 'needs a build', needs: ['hello'], command: 'node five.mjs' },
       broken: { about: 'needs a build that fails', needs: ['five'], command: 'echo hello' },
     },
@@ -75,6 +77,20 @@ describe('set-up', { timeout: 20_000 }, () => {
       stdout: 'hello\n["x"]\n',
     })
     expect(await setUp(root, ['proof', 'broken', 'x']).ended).toMatchObject({ code: 5, stdout: '[]\n' })
+  })
+
+  it('prints a line for a phase, and its output only after a failure', async () => {
+    const root = await clone()
+    expect(await setUp(root, ['proof', 'quiet', '--no-build']).ended).toEqual({
+      code: 0,
+      stdout: '',
+      stderr: 'set-up: greeting …\n',
+    })
+    expect(await setUp(root, ['proof', 'fails', '--no-build']).ended).toEqual({
+      code: 5,
+      stdout: '',
+      stderr: 'set-up: failing …\n[]\n',
+    })
   })
 
   it('neither installs nor builds with --no-build', async () => {

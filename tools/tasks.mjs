@@ -1,5 +1,6 @@
 /**
  * What `set-up.mjs` can run. A task has one command, whose words are separated by spaces, and `needs` lists the tasks that run before it.
+ * A task with a `phase` prints that line, and its own output only after a failure.
  * A group has named tasks instead, and `about` is the line that lists one.
  */
 const source = 'node --conditions=@restate-preflight/source'
@@ -168,11 +169,14 @@ const benchmarks = {
 }
 
 export const tasks = {
-  server: { command: 'node packages/local-cluster/src/install-binaries.ts' },
+  server: {
+    phase: 'downloading Restate, if it is not there yet',
+    command: 'node packages/local-cluster/src/install-binaries.ts',
+  },
   binaries: { command: 'node packages/local-cluster/src/install-binaries.ts --all' },
-  build: { command: 'nx run-many -t build' },
-  cli: { command: 'nx run restate-preflight:build' },
-  demo: { needs: ['cli'], command: `${source} tools/demo.ts` },
+  build: { phase: 'building all packages', command: 'nx run-many -t build' },
+  cli: { phase: 'building the command', command: 'nx run restate-preflight:build' },
+  demo: { needs: ['server', 'cli'], command: `${source} tools/demo.ts` },
   docs: { command: 'nx run @restate-preflight/docs:site' },
   'docs:dev': { command: `${source} docs/site/dev.ts` },
   record: { needs: ['build'], command: 'env PREFLIGHT_RECORD=1 vitest run --root e2e' },

@@ -8,7 +8,7 @@ import { commandGroups, firstExamples, firstTasks } from './tasks.ts'
 const exitCodes = 'can-i changes nothing. Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.'
 
 /** What the commands take after `--`. */
-const trailing: Readonly<Record<string, string>> = { gate: '-- COMMAND', verify: '[-- COMMAND]' }
+const trailing: Readonly<Record<string, string>> = { gate: '[-- COMMAND]', verify: '[-- COMMAND]' }
 
 const firstSections = ['EXAMPLES', 'USAGE', 'DESCRIPTION']
 

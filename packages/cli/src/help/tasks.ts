@@ -2,11 +2,11 @@ import type { commandNames } from '../running/command-names.ts'
 
 /** What people come for, each with a command line. The bare command shows these. */
 export const firstTasks = [
-  ['Do my cluster and its services work?', 'check'],
-  ['Can I register this version of a service?', 'can-i register http://localhost:9080'],
-  ['Does the new version do worse than the one before?', 'verify'],
-  ['Can I restart this node?', 'can-i restart n2'],
-  ['How do I get a dashboard and alerts?', 'serve'],
+  ['Deploy only to a cluster that works:', 'gate pre-deploy -- ./deploy.sh'],
+  ['Audit a cluster, for example every night:', 'check audit --record'],
+  ["Write your team's own checks:", 'plugin new acme'],
+  ['See whether a cluster and its services work:', 'check'],
+  ['Ask before a release or a restart:', 'can-i --help'],
 ] as const
 
 /** The examples at the top of `--help`: a check, a gate in a pipeline, and an audit. */
