@@ -28,12 +28,9 @@ export const findEvidence = (
 ): PartitionEvidence['source'] => {
   if (outages.some(({ kind }) => kind === 'cluster' || kind === 'partitions')) return null
   if (valueOf(snapshot, facts.invocations) !== undefined) return 'query'
-<<<<<<< Updated upstream
+  if (valueOf(snapshot, facts.adminApi)?.partitionsAnswer === true) return 'query'
   // Without nodes, only one partition is probed.
   if (isWithoutNodes(snapshot)) return null
-=======
-  if (valueOf(snapshot, facts.adminApi)?.partitionsAnswer === true) return 'query'
->>>>>>> Stashed changes
   if (valueOf(snapshot, facts.probes)?.ingresses.some(({ answered }) => answered.length > 0)) return 'probes'
   const partitions = partitionsOf(snapshot, lifecycle)
   return partitions !== null && partitions.led === partitions.count ? 'leaders' : null
