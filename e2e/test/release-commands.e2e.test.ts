@@ -27,6 +27,7 @@ describe.each([
   ['8040610f', 22, '--config plugin.yaml --from snapshot-failing.json'],
   ['18532c08', 12, '--config plugin.yaml --from snapshot-healthy.json'],
   ['1407f362', 11, '--fail-on medium --config own.yaml --from snapshot-healthy.json'],
+  ['fc05c720', 13, '--fail-on medium --config own.yaml --from snapshot-failing.json'],
 ])('the command lines of %s', (commit, count, failing) => {
   const files = release(commit)
   // Under their own names, each run would find them.

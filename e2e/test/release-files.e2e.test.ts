@@ -23,6 +23,7 @@ it.each([
   ['8040610f', '26a6197a5cc59ada'],
   ['18532c08', '9d2625426fffa820'],
   ['1407f362', '7f1979aaf54536e6'],
+  ['fc05c720', '4e6be2bd862f17ad'],
 ])('the files of %s are unchanged', (commit, digest) => {
   const hash = createHash('sha256')
   for (const name of globSync('**/*.*', { cwd: fixture(`releases/${commit}`) }).toSorted())
@@ -35,7 +36,7 @@ describe('the table of results', () => {
     const codes = results.map(({ cluster, run, earlier }) => [cluster, run, earlier])
     const digest = createHash('sha256').update(JSON.stringify(codes)).digest('hex').slice(0, 16)
     expect(digest, 'Update it only for new lines or a new release').toMatchInlineSnapshot(
-      `"6c0845df9b542fb1"`,
+      `"e4a8a4933b155f24"`,
     )
   })
 

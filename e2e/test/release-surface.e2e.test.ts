@@ -45,6 +45,7 @@ describe('the installed package keeps what earlier releases offered:', () => {
     release('8040610f'),
     release('18532c08'),
     release('1407f362'),
+    release('fc05c720'),
   ]
     .map((one) => one.json<Surface>('surface.json'))
     .reduce((a, b) => ({

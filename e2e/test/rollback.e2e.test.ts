@@ -333,6 +333,7 @@ describe.concurrent('the rollback', () => {
   it.for([
     ['0.1.3', '18532c08', 'dp_10Nht85hgkpBSuYNIrXzsZj', []],
     ['0.1.4', '1407f362', 'dp_140tepRwijBMMvb2Nzljy7L', ['--move-all']],
+    ['0.1.5', 'fc05c720', 'dp_12QiBzBJjG3sGymDmjWjJQd', ['--move-all']],
   ] as const)('still works as %s wrote it', async ([, commit, deployment, flags]) => {
     const name = `Frozen_${commit}`
     const old = await serve(cart(name, works))
@@ -348,6 +349,7 @@ describe.concurrent('the rollback', () => {
       .replaceAll(/\d{4}-\S+Z(?= )/g, since)
       .replaceAll('http://127.0.0.1:9081', new URL(old.uri).origin)
       .replaceAll('http://127.0.0.1:9070', adminUrl)
+      .replaceAll(' --config /srv/none.json', '')
       .replace('/srv/bin', dirname(binary()))
     await writeFile(fixture(`${name}.sh`), `export RESTATE_ADMIN_URL=${adminUrl}\n${script}`)
     expect(await rollBack(name, ['--extra-header', 'x-team=checkout', ...flags])).toEqual(result(0))
