@@ -105,7 +105,7 @@ export const describeOutages = (version: ServerVersion): void => {
       ])
       expect(gate).toMatchObject({ exitCode: 0, stdout: 'deployed' })
       expect(gate.stderr.replaceAll(/\s+/g, ' ')).toMatch(
-        /^▲ .*all calls to .*This outage does not count in the profile pre-deploy\..*no fabric address.*Passed: .* running echo/,
+        /^▲ .*all calls to .*This outage does not affect the result in the profile pre-deploy\..*no fabric address.*Passed with grade [DF]: .* running echo/,
       )
       expect(outagesIn(limited)).toEqual(['all calls to Shop/pay fail'])
     })

@@ -50,7 +50,7 @@ describe('an Admin API that requires a token', () => {
       preflight(['status', '-o', 'json'], { env: { ...env, RESTATE_ADMIN_URL: url } }),
     ])
     expect(words(check.stdout)).toContain(
-      'The service had no traffic in the last 15 min. ✓ services A 7 passed · 3 skipped – provisioning, health, consistency: not checked (no fabric address was given)',
+      'The service had no traffic in the last 15 min. – services no calls to check – provisioning, health, consistency: not checked (no fabric address was given)',
     )
     expect(check.stdout).toContain(`✓ Restate at ${url}: nothing is stuck`)
     expect(JSON.parse(status.stdout)).toMatchObject({

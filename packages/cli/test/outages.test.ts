@@ -131,7 +131,7 @@ it('never puts a check mark in front of an outage that does not count', async ()
   })
   expect(exitCode).toBe(0)
   expect(effect).toMatch(
-    /This outage does not count in the profile pre-deploy\. Not checked: ingress, because /,
+    /This outage does not affect the result in the profile pre-deploy\. Not checked: ingress, because /,
   )
   expect([pretty(report).slice(0, 1), stepSummary(report).slice(0, 4)]).toEqual(['▲', '## ▲'])
 })

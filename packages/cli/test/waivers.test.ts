@@ -75,7 +75,7 @@ describe('a waiver', () => {
       checks.filter(({ outcome }) => outcome === 'unknown').map(({ id }) => id)
     expect(unknown(report)).toEqual(unknown(plain))
     expect(report).toMatchObject({ verdict: 'ok', gate: { passed: true, exitCode: 0 } })
-    expect(pretty(report)).toContain('8 checks could not run')
+    expect(pretty(report)).toContain('2 checks could not run')
     const expired = await waive(killed, waiver({ expiresAt: after(-1, killed) }))
     expect(expired.gate.exitCode).toBe(1)
   })
