@@ -2,7 +2,7 @@ import type { LoadedConfig, SettingFlags } from '@restate-preflight/config'
 import { type Config, PreflightError } from '@restate-preflight/core'
 import { actionsFor, toErrorRecord } from '@restate-preflight/core/host'
 import { openHistory } from '@restate-preflight/history'
-import { clusterBuilder } from '@restate-preflight/testkit'
+import { addressOf, clusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { historySettings } from '../src/history/history-settings.ts'
 import { openRecorded, recordedCluster, recordedReport } from '../src/history/open-recorded.ts'
@@ -52,6 +52,12 @@ describe('the cluster of a history', () => {
     await expect(shownAfter(['mail'], {}, new Map(), { cluster: 'shop' })).rejects.toThrow(
       'The history has no runs of shop.',
     )
+  })
+
+  it('is found by each of its nodes, whichever the last run was given', async () => {
+    const shownFor = (id: number) => shownAfter(['shop'], {}, new Map(), { address: [addressOf(id)] })
+    expect(await shownFor(3)).toBe('shop')
+    await expect(shownFor(4)).rejects.toThrow('The history has no runs')
   })
 
   it('has to be selected if several were recorded', async () => {

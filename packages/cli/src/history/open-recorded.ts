@@ -43,13 +43,24 @@ export const recordedCluster = async (history: History, settings: Settings): Pro
   const address =
     settings.usesKubernetes && name === null ? await addressInKubernetes(settings) : recordedAddress(settings)
   const isGiven = name !== null || origins.addresses !== 'default' || addresses.length === 0
-  const given = isGiven ? await history.find({ name, fingerprint: null, address }) : undefined
+  const given = isGiven ? await findCluster(history, name, address) : undefined
   // Many shells have the variable of Restate's CLI for other reasons.
   const isOpen = !isGiven || (name === null && origins.adminUrl.endsWith(' RESTATE_ADMIN_URL'))
   const found = given ?? (isOpen ? await onlyCluster(history) : undefined)
   if (found !== undefined) return found
   const wanted = name ?? address ?? 'any cluster'
   throw new PreflightError('RP1224', `The history has no runs of ${wanted}.`, { target: wanted })
+}
+
+/** A cluster is recorded under the address of its last run, but any of its nodes identifies it. */
+const findCluster = async (
+  history: History,
+  name: string | null,
+  address: string | null,
+): Promise<RecordedCluster | undefined> => {
+  const found = await history.find({ name, fingerprint: null, address })
+  if (found !== undefined || name !== null || address === null) return found
+  return (await history.clusters()).find(({ addresses }) => addresses.includes(address))
 }
 
 /** The first fabric address, or else the URL of the Admin API. The name is enough if they depend on a variable that is not set. */
