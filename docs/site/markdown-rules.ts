@@ -27,6 +27,10 @@ export const markdownRules = (md: MarkdownRenderer, pages: readonly Page[]): voi
     if (token?.info.trim() === 'mermaid') return diagram(token.content, `diagram-${index}`)
     return fence?.(tokens, index, options, env, self) ?? ''
   }
+  // A browser may break a line after any hyphen.
+  const code = md.renderer.rules.code_inline
+  md.renderer.rules.code_inline = (...args) =>
+    (code?.(...args) ?? '').replaceAll(/(?<=[> ])--?[a-z][\w-]*/gi, '<span class="flag">$&</span>')
   // Vue would interpret `{{` in a text as an expression.
   const text = md.renderer.rules.text
   md.renderer.rules.text = (...args) => (text?.(...args) ?? '').replaceAll('{{', '&#123;&#123;')

@@ -15,6 +15,13 @@ describe('an error on stderr', () => {
     expect(describeError(error, ['can-i'], plain)).toContain('\n  : :error::X [31mRED # #[error].\n')
   })
 
+  it('breaks between words in a terminal, and keeps its command in one line', () => {
+    const error = new PreflightError('RP1007', 'The value of this flag is not a duration.')
+    expect(describeError(error, ['check'], { ...plain, isTerminal: true, width: 30 })).toContain(
+      '  The value of this flag is\n  not a duration.\n  → Show the help:\n    restate-preflight check --help\n',
+    )
+  })
+
   it('ends with a reference to its page', () => {
     const error = new PreflightError('RP1101', 'Nothing answers to "./x.ts".', { target: './x.ts' })
     expect(describeError(error, ['check'], plain)).toBe(

@@ -1,6 +1,7 @@
 import { json } from './json.ts'
 import type { AllClustersReporter, Reporter } from './reporter.ts'
 
+export { wrap } from './pretty/layout.ts'
 export { printable } from './pretty/printable.ts'
 export { jsonLine } from './json.ts'
 export { json }

@@ -5,7 +5,8 @@ import { PreflightCommand } from '../running/base-command.ts'
 import { configFlags, outputFlags } from '../flags/flags.ts'
 import { parseOutputs, writeReport } from '../output/outputs.ts'
 import { pluginHost } from '../plugins/configured-plugins.ts'
-import { standardStreams } from '../output/streams.ts'
+import { fitLine } from '../output/fit-line.ts'
+import { standardStreams, type StreamTraits } from '../output/streams.ts'
 
 /** A plugin in the list: its properties, or the reason why it cannot be loaded. */
 interface Row {
@@ -35,7 +36,8 @@ Exit codes: 0 all plugins were loaded, 2 a plugin could not be loaded.`
     const settings = this.settingsFrom(await this.readConfig(flags), flags)
     const host = pluginHost(settings)
     const rows = await Promise.all(settings.plugins.map((specifier) => rowOf(specifier, host)))
-    writeReport(outputs, standardStreams().stdout, rows, linesOf)
+    const { stdout } = standardStreams()
+    writeReport(outputs, stdout, rows, (shown) => linesOf(shown, stdout))
     if (rows.some(({ error }) => error !== null)) process.exitCode = exitCodes.usage
   }
 }
@@ -73,15 +75,23 @@ const rowOf = async (specifier: PluginSpecifier, host: PluginHost): Promise<Row>
 const originOf = (specifier: PluginSpecifier, { builtin }: PluginHost): Row['origin'] =>
   typeof specifier === 'string' && Object.hasOwn(builtin, specifier) ? 'built in' : 'configuration'
 
-const linesOf = (rows: readonly Row[]): string => {
+const linesOf = (rows: readonly Row[], stream: StreamTraits): string => {
   const width = Math.max(...rows.map(({ specifier }) => specifier.length))
-  return rows
-    .map(({ specifier, origin, name, version, namespace, checks, facts, error }) => {
-      const head = `${specifier.padEnd(width)}  ${origin.padEnd(13)}`
-      if (error !== null)
-        return `${head}  ✗ ${error.code} ${error.message}\n${' '.repeat(width + 17)}→ ${actionsFor(error).map(actionText).join(' ')}\n`
-      const alias = name === specifier ? '' : `${name} `
-      return `${head}  ${alias}${version}, ${counted(checks.length, 'check')} in ${namespace}/${facts.length === 0 ? '' : `, collects ${facts.join(', ')}`}\n`
-    })
-    .join('')
+  const headOf = ({ specifier, origin }: Row): string => `${specifier.padEnd(width)}  ${origin.padEnd(13)}  `
+  const fits = rows.every((row) => textsOf(row).every((text) => (headOf(row) + text).length <= stream.width))
+  const lines = rows.flatMap((row) =>
+    fits || !stream.isTerminal
+      ? headOf(row) + textsOf(row).join(`\n${' '.repeat(headOf(row).length)}`)
+      : [`${row.specifier} (${row.origin})`, ...textsOf(row).map((text) => fitLine('  ', text, stream))],
+  )
+  return lines.map((line) => `${line}\n`).join('')
+}
+
+const textsOf = ({ specifier, name, version, namespace, checks, facts, error }: Row): readonly string[] => {
+  if (error !== null)
+    return [`✗ ${error.code} ${error.message}`, `→ ${actionsFor(error).map(actionText).join(' ')}`]
+  const alias = name === specifier ? '' : `${name} `
+  return [
+    `${alias}${version}, ${counted(checks.length, 'check')} in ${namespace}/${facts.length === 0 ? '' : `, collects ${facts.join(', ')}`}`,
+  ]
 }

@@ -15,6 +15,7 @@ import { withUrlAdvice } from './misplaced-url.ts'
 import { commandNames } from './command-names.ts'
 import { clusterFlagsIn } from '../flags/cluster-flags.ts'
 import { completeSteps } from '../advice/same-cluster.ts'
+import { fitLine } from '../output/fit-line.ts'
 import type { StreamTraits } from '../output/streams.ts'
 import { printable } from '@restate-preflight/reporters/formats'
 
@@ -28,18 +29,18 @@ export const exitCodeFor = (error: unknown): number => {
 }
 
 /** The error message for stderr: code, title, what happened, and what to do. */
-export const describeError = (error: unknown, argv: readonly string[], { color }: StreamTraits): string => {
+export const describeError = (error: unknown, argv: readonly string[], stream: StreamTraits): string => {
   const record = withUrlAdvice(isUsage(error) ? usageRecord(error) : toErrorRecord(error), argv)
-  const paint = (code: number, text: string) => (color ? `\u001b[${code}m${text}\u001b[0m` : text)
+  const paint = (code: number, text: string) => (stream.color ? `\u001b[${code}m${text}\u001b[0m` : text)
   const actions =
     record.code === 'RP1007' && record.actions === undefined ? [helpFor(argv)] : actionsFor(record)
   const steps = completeSteps(actions, { flags: clusterFlagsIn(argv) })
   const title = isErrorCode(record.code) ? errorCatalogue[record.code].title : 'error'
   const lines = [
     `${paint(31, '✗')} ${paint(1, `${record.code} ${title}`)}`,
-    ...printable(record.message.split('\n')).map((line) => `  ${line}`),
-    ...printable(record.layers).map((layer) => `  ${paint(2, `· ${layer}`)}`),
-    ...steps.map((action) => `  ${paint(36, '→')} ${printable(actionText(action))}`),
+    ...printable(record.message.split('\n')).map((line) => fitLine('  ', line, stream)),
+    ...printable(record.layers).map((layer) => paint(2, fitLine('  · ', layer, stream))),
+    ...steps.map((action) => stepText(`  ${paint(36, '→')} `, printable(action), stream)),
     ...(isErrorCode(record.code) ? [`  ${paint(2, `more: restate-preflight explain ${record.code}`)}`] : []),
   ]
   const stack =
@@ -47,6 +48,14 @@ export const describeError = (error: unknown, argv: readonly string[], { color }
       ? printable(error.stack.split('\n')).map((line) => paint(2, line))
       : []
   return `${[...lines, ...stack].join('\n')}\n`
+}
+
+/** A command is never wrapped, so that it can be copied. */
+const stepText = (prefix: string, action: Action, stream: StreamTraits): string => {
+  const whole = fitLine(prefix, actionText(action), stream)
+  return action.command === undefined || !whole.includes('\n')
+    ? whole
+    : `${fitLine(prefix, action.text, stream)}\n    ${action.command}`
 }
 
 /** All errors of oclif are usage errors, except exits. */
