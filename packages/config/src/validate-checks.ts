@@ -56,11 +56,25 @@ export const checkMistakes = (
       servicesCollector,
     ]),
     ...known.flatMap((one) => optionMistakes(one, configured(config[one.key]?.[one.id]))),
+    ...checks.flatMap((check) => messageMistakes(check, config)),
     ...policyMistakes(
       config.profiles,
       checks.map(({ id }) => id),
     ),
   ]
+}
+
+const messageMistakes = ({ id, messages }: Check, { checks }: Config): readonly Mistake[] => {
+  const setting = checks?.[id]
+  if (typeof setting !== 'object') return []
+  const declared = Object.keys(messages)
+  const known = declared.length === 0 ? ['reported'] : declared
+  return Object.keys(setting.messages ?? {})
+    .filter((message) => !known.includes(message))
+    .map((message) => ({
+      path: ['checks', id, 'messages', message],
+      reason: `unknown message${suggestion(message, known) || `; use one of ${known.join(', ')}`}`,
+    }))
 }
 
 /** If a policy required a check that does not exist, the gate would never pass. */

@@ -21,6 +21,7 @@ export interface ValueType<T> {
 export interface ConfiguredCheck {
   readonly enabled: boolean
   readonly severity?: Severity
+  readonly messages?: { readonly [id: string]: Severity } | undefined
   readonly required?: boolean
   readonly options: { readonly [name: string]: unknown }
 }

@@ -16,6 +16,10 @@ export const findingTexts = (
     ...finding.actions.map((action) => ['fix', ...partsOf(action)] as const),
     ['targets', targetText(finding.targets, report)] as const,
     ['note', finding.note ?? ''] as const,
+    [
+      'setting',
+      finding.severitySetting === undefined ? '' : `${severityHint} \`${finding.severitySetting}\``,
+    ] as const,
     ['more', `\`${docsOf(finding.check)}\``] as const,
   ].filter(([, text]) => text !== '')
 
@@ -44,3 +48,6 @@ export const findingText = (
 
 /** The command that shows the documentation of a check. */
 export const docsOf = (checkId: string): string => `restate-preflight explain ${checkId}`
+
+/** Introduces the `severitySetting` of a finding. */
+export const severityHint = 'The configured severity does not apply to this finding. To change it, set:'

@@ -31,8 +31,12 @@ export const stoppingSettings = (
 
   const entries = powerless.flatMap((one) => {
     const { id } = one.check
-    const hasOptions = Object.keys(settings.checks[id]?.options ?? {}).length > 0
-    return entryLine(id, checkEntry(one, settings, config), hasOptions)
+    const { options, messages } = settings.checks[id] ?? {}
+    return entryLine(
+      id,
+      checkEntry(one, settings, config),
+      Object.keys({ ...options, ...messages }).length > 0,
+    )
   })
   if (entries.length > 0) lines.push('checks:', ...entries)
 

@@ -141,6 +141,7 @@ const check = z.union([
   z.pipe(z.string(), z.enum(['off', ...severities])),
   settings<CheckConfig>({
     severity: z.enum(severities),
+    messages: tableSchema(z.enum(severities)),
     required: z.boolean(),
     options,
   }),

@@ -103,6 +103,8 @@ export interface Finding {
   readonly isInconclusive?: true
   /** Set if the finding has the higher severity of its consequences, and names them. */
   readonly note: string | null
+  /** Set if the configured severity of its check did not apply to it: the line of YAML that does. */
+  readonly severitySetting?: string
   /** When recorded runs showed the finding. Missing unless the run was recorded with `--record`. */
   readonly history?: {
     /** The first of the successive runs that showed it. */

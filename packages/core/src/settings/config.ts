@@ -60,7 +60,7 @@ export interface ConfigFile {
   readonly failOn?: FailOn
   /** Which unknown checks make the result inconclusive. */
   readonly failOnUnknown?: FailOnUnknown
-  /** Which findings to re-check before they count. */
+  /** Which findings to re-check before they affect the result. */
   readonly confirm?: ConfirmMode
   /** How long to wait for a changing cluster to settle. With 0, it is checked immediately. Default `30s`. */
   readonly settle?: Duration | 0
@@ -189,7 +189,7 @@ export interface ProfileConfig {
   readonly select?: readonly string[]
   /** Checks to skip: IDs, globs, plugins or `tag:NAME`. */
   readonly skip?: readonly string[]
-  /** Checks whose findings are shown but do not count, and that are not required: IDs, globs, plugins or `tag:NAME`. A check still counts if it is selected on the command line, or if a profile that inherits this list selects or requires it. */
+  /** Checks whose findings are shown but do not affect the result, and that are not required: IDs, globs, plugins or `tag:NAME`. A check still affects the result if it is selected on the command line, or if a profile that inherits this list selects or requires it. */
   readonly advisory?: readonly string[]
   /** Whether to run checks that read a lot of data from every node, such as its metrics. Default false. */
   readonly costly?: boolean
@@ -197,7 +197,7 @@ export interface ProfileConfig {
   readonly failOn?: FailOn
   /** Which unknown checks make the result inconclusive. */
   readonly failOnUnknown?: FailOnUnknown
-  /** Which findings to re-check before they count. */
+  /** Which findings to re-check before they affect the result. */
   readonly confirm?: ConfirmMode
   /** How long to wait for a changing cluster to settle. With 0, it is checked immediately. Default `30s`. */
   readonly settle?: Duration | 0
@@ -221,9 +221,11 @@ export interface PolicyConfig {
 
 /** Settings of one check. */
 export interface CheckConfig {
-  /** Severity of findings with the default severity of the check. Severities that depend on the data stay. */
+  /** Replaces the default severity of the check. Notes and other findings with a severity of their own keep it. */
   readonly severity?: Severity
-  /** Whether the result is inconclusive if the check is unknown. With `true`, its findings also count where the profile lists it as `advisory`. Default: set by the check. */
+  /** Severities by message ID, such as `{ no-destination: high }`. They apply to every finding with that message. A custom check without messages has the ID `reported`. */
+  readonly messages?: { readonly [id: string]: Severity }
+  /** Whether the result is inconclusive if the check is unknown. With `true`, its findings also affect the result where the profile lists it as `advisory`. Default: set by the check. */
   readonly required?: boolean
   /** Options that the check declares. */
   readonly options?: { readonly [name: string]: Json }

@@ -22,6 +22,7 @@ import {
   type JudgedPlan,
   judgeSnapshot,
   severityOf,
+  usualSeverityOf,
   type StepResults,
 } from '@restate-preflight/engine/parts'
 import { registryWithout } from './registry-after.ts'
@@ -127,7 +128,7 @@ const foundIn = (judged: readonly JudgedPlan[], { nodes }: Snapshot): readonly F
     draft,
     text: renderMessage(draft.texts, [draft.data], nodeNames(nodes)),
     severity: severityOf(planned, draft),
-    usualSeverity: planned.severity ?? planned.check.severity,
+    usualSeverity: usualSeverityOf(planned, draft),
     confirmation: 'not-needed',
   }))
 

@@ -17,6 +17,8 @@ export interface JudgedCheck {
   readonly check: Check
   /** The severity from the configuration, which replaces the severity of the check. */
   readonly severity?: Severity
+  /** The configured severities of single messages. */
+  readonly messages?: { readonly [id: string]: Severity } | undefined
   readonly required: boolean
   /** Set if the check is not part of the profile, and only ran to explain an outage. */
   readonly onlyInOutage?: true
@@ -28,11 +30,32 @@ export interface JudgedCheck {
   readonly judgements: readonly { readonly target: Target; readonly outcome: ConfirmedOutcome }[]
 }
 
-/** The configuration replaces the default severity of a check, but not a severity that depends on the data. */
-export const severityOf = (
-  { check, severity }: Pick<JudgedCheck, 'check' | 'severity'>,
-  draft: FindingDraft,
-): Severity => (severity !== undefined && draft.severity === check.severity ? severity : draft.severity)
+type Configured = Pick<JudgedCheck, 'check' | 'severity' | 'messages'>
+
+/** The configured severity of a message always applies. That of a check only replaces its default. */
+export const severityOf = (configured: Configured, draft: FindingDraft): Severity =>
+  draft.severity === configured.check.severity
+    ? usualSeverityOf(configured, draft)
+    : (severityOfMessage(configured, draft) ?? draft.severity)
+
+/** The severity that a waiver accepts unless it names another. */
+export const usualSeverityOf = (configured: Configured, draft: FindingDraft): Severity =>
+  severityOfMessage(configured, draft) ?? configured.severity ?? configured.check.severity
+
+/** The severity that the configuration sets for the message of a finding. */
+export const severityOfMessage = (
+  { messages = {} }: Configured,
+  { message }: FindingDraft,
+): Severity | undefined => (Object.hasOwn(messages, message) ? messages[message] : undefined)
+
+/** The setting that gives a finding the configured severity of its check; undefined if none is needed. */
+export const severitySettingFor = (configured: Configured, draft: FindingDraft): string | undefined => {
+  const { check, severity } = configured
+  if (severity === undefined || severityOf(configured, draft) === usualSeverityOf(configured, draft))
+    return undefined
+  const key = /^[a-z][\w-]*$/i.test(draft.message) ? draft.message : JSON.stringify(draft.message)
+  return `checks: { ${check.id}: { messages: { ${key}: ${severity} } } }`
+}
 
 /** Targets that were not skipped. */
 export const applicableCount = ({ judgements }: JudgedCheck): number =>

@@ -26,6 +26,7 @@ import { matchesPattern } from './matches-pattern.ts'
 export interface CheckSetting {
   readonly enabled: boolean
   readonly severity?: Severity
+  readonly messages?: { readonly [id: string]: Severity } | undefined
   readonly required?: boolean
   readonly options: { readonly [name: string]: unknown }
 }
@@ -58,6 +59,8 @@ export interface Selection {
 export interface PlannedCheck {
   readonly check: Check
   readonly severity?: Severity
+  /** The configured severities of single messages. */
+  readonly messages?: { readonly [id: string]: Severity } | undefined
   readonly required: boolean
   /** Whether its findings are shown without counting. */
   readonly advisory?: true
@@ -152,6 +155,7 @@ const plannedCheck = (check: Check, setting: CheckSetting | undefined): PlannedC
   check,
   required: setting?.required ?? check.required ?? true,
   options: setting?.options ?? {},
+  ...(setting?.messages && { messages: setting.messages }),
   ...(setting?.severity === undefined || !severities.includes(setting.severity)
     ? {}
     : { severity: setting.severity }),

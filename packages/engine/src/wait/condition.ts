@@ -24,6 +24,7 @@ import {
 } from '@restate-preflight/core/host'
 import { findEvidence, noEvidence } from '../report/evidence.ts'
 import { firstReasons } from '../report/first-names.ts'
+import { severityOfMessage } from '../report/judged-check.ts'
 import { withDerivedFacts, derivedFacts } from '../run/confirm/derived-facts.ts'
 import { judgeSnapshot } from '../judge/judge.ts'
 import type { PlannedCheck } from '../select/plan.ts'
@@ -224,7 +225,10 @@ const judgeCheck = (
         return (
           outcome.drafts
             // A finding of lower severity than usual does not count.
-            .filter(({ severity }) => severity !== 'info' || check.severity === 'info')
+            .filter(
+              (draft) =>
+                (severityOfMessage(planned, draft) ?? draft.severity) !== 'info' || check.severity === 'info',
+            )
             .map(({ texts, data }) => renderMessage(texts, [data], nameOf).summary)
         )
       case 'unknown':

@@ -2,7 +2,7 @@ import { counted, type Evidence, type Finding, type NameOf } from '@restate-pref
 import type { Report } from '@restate-preflight/engine'
 import { standingOf } from '@restate-preflight/core/host'
 import { findingHistoryText } from '../finding-history.ts'
-import { findingTexts, plainStepParts } from '../finding-text.ts'
+import { findingTexts, plainStepParts, severityHint } from '../finding-text.ts'
 import { namesIn } from '../node-names.ts'
 import { countedFirst, standingText } from '../standing.ts'
 import { hanging, wrap } from './layout.ts'
@@ -53,17 +53,19 @@ const maxNotes = 3
 /** The titles of the first info findings. With `verbose`, they are shown like other findings instead. */
 export const noteLines = (page: Page, { findings }: Report): Block => {
   const notes = page.verbose ? [] : findings.filter((finding) => standingOf(finding) === 'info')
-  const left = notes.length - maxNotes
+  const shown = notes.filter(
+    ({ severitySetting }, index) => index < maxNotes || severitySetting !== undefined,
+  )
+  const left = notes.length - shown.length
   return [
-    ...notes
-      .slice(0, maxNotes)
-      .flatMap(({ summary, check }) =>
-        beside(
-          page,
-          hanging(`${page.style.notice('NOTE')}  `, wrap(summary, textWidth(page) - indent)),
-          check,
-        ),
+    ...shown.flatMap((note) => [
+      ...beside(
+        page,
+        hanging(`${page.style.notice('NOTE')}  `, wrap(note.summary, textWidth(page) - indent)),
+        note.check,
       ),
+      ...settingLines(page, note),
+    ]),
     ...(left > 0 ? [`… and ${counted(left, 'more note')} (-v lists them)`] : []),
   ]
 }
@@ -80,6 +82,7 @@ const findingBlock = (page: Page, report: Report, finding: Finding): Block => {
         ...text(page, details),
         ...(isInHeader(report, finding) ? [] : text(page, impact)),
         ...mainStepsBlock(page, actions, indent),
+        ...settingLines(page, finding),
       ]
   const head = title(page, `${page.style[isShort ? 'notice' : tone](label.toUpperCase())}  `, summary)
   return [
@@ -89,6 +92,9 @@ const findingBlock = (page: Page, report: Report, finding: Finding): Block => {
     ...(isShort && word !== 'advisory' && !page.verbose ? [] : shown),
   ]
 }
+
+const settingLines = (page: Page, { severitySetting }: Finding): Block =>
+  severitySetting === undefined ? [] : [...text(page, severityHint), ' '.repeat(indent) + severitySetting]
 
 /** Whether the header already shows the impact of this finding. */
 const isInHeader = ({ cluster: { impact } }: Report, { targets }: Finding): boolean =>

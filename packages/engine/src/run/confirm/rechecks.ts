@@ -114,21 +114,24 @@ export const confirmedChecks = ({ judged, findings }: Confirming): readonly Judg
   }
   const standing = new Set(standingIn({ findings }).map(({ draft }) => draft))
   const isShown = (draft: FindingDraft) => draft.shows === undefined || standing.has(draft)
-  return judged.map(({ planned: { check, required, advisory, severity }, judgements, durationMs }) => ({
-    check,
-    // A pass must not depend on whether the run came a minute too early.
-    required: required || (advisory !== true && judgements.some(isNotKnownYet)),
-    advisory,
-    durationMs,
-    // The others are not copied, because a large cluster has millions of them.
-    judgements: judgements.map((judgement) => {
-      const { target, outcome } = judgement
-      if (outcome.kind !== 'finding') return judgement as JudgedCheck['judgements'][number]
-      const drafts = outcome.drafts.filter(isShown).map(confirmed)
-      return { target, outcome: drafts.length === 0 ? { kind: 'pass' } : { kind: 'finding', drafts } }
+  return judged.map(
+    ({ planned: { check, required, advisory, severity, messages }, judgements, durationMs }) => ({
+      check,
+      // A pass must not depend on whether the run came a minute too early.
+      required: required || (advisory !== true && judgements.some(isNotKnownYet)),
+      advisory,
+      durationMs,
+      // The others are not copied, because a large cluster has millions of them.
+      judgements: judgements.map((judgement) => {
+        const { target, outcome } = judgement
+        if (outcome.kind !== 'finding') return judgement as JudgedCheck['judgements'][number]
+        const drafts = outcome.drafts.filter(isShown).map(confirmed)
+        return { target, outcome: drafts.length === 0 ? { kind: 'pass' } : { kind: 'finding', drafts } }
+      }),
+      ...(severity === undefined ? {} : { severity }),
+      ...(messages && { messages }),
     }),
-    ...(severity === undefined ? {} : { severity }),
-  }))
+  )
 }
 
 /** Whether an outcome is unknown only because a node has just started. */
