@@ -1,6 +1,6 @@
 import { readdirSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { basename, dirname, join, resolve } from 'node:path'
+import { basename, dirname, join, resolve, sep } from 'node:path'
 import { configLimits } from './file/limits.ts'
 import { readTextFile } from './file/read-file.ts'
 
@@ -11,11 +11,16 @@ export const moduleName = 'restate-preflight'
 const dataExtensions = ['json', 'yaml', 'yml']
 const moduleExtensions = ['js', 'mjs', 'ts', 'cjs', 'mts', 'cts']
 
+/** With a leading dot, or in the folder `.config`. */
+const rcNames = [
+  `${moduleName}rc`,
+  ...[...dataExtensions, ...moduleExtensions].map((extension) => `${moduleName}rc.${extension}`),
+]
+
 /** In order of priority within a folder. */
 const searchPlaces = [
   'package.json',
-  `.${moduleName}rc`,
-  ...[...dataExtensions, ...moduleExtensions].map((extension) => `.${moduleName}rc.${extension}`),
+  ...rcNames.map((name) => `.${name}`),
   ...[...moduleExtensions, ...dataExtensions].map((extension) => `${moduleName}.config.${extension}`),
 ]
 
@@ -28,24 +33,39 @@ const userSearchPlaces = [...dataExtensions, ...moduleExtensions].map((extension
  *
  * Searches the working directory and its parents up to the root of the repository, or else up to the home directory. Outside of both,
  * only the working directory is searched, because a configuration can run code, and other users can write to a shared parent such as
- * a temporary directory. They can also create a `.git` there, so it does not count. The user configuration comes last.
+ * a temporary directory. They can also create a `.git` there, so it does not count. The user configuration comes next.
+ * The last places must not take priority from a file that an earlier release finds.
  */
 export const findConfigFiles = (cwd: string, env: Environment): readonly string[] => {
   const home = resolve(env['HOME'] || env['USERPROFILE'] || homedir())
   const userFolder = join(env['XDG_CONFIG_HOME'] || env['APPDATA'] || join(home, '.config'), moduleName)
-  return [...projectFiles(resolve(cwd), home), ...filesIn(userFolder, namesIn(userFolder), userSearchPlaces)]
+  const folders = projectFolders(resolve(cwd), home)
+  return [
+    ...folders.flatMap((folder) => filesIn(folder, searchPlaces)),
+    ...filesIn(userFolder, userSearchPlaces),
+    ...folders.flatMap((folder) => filesIn(join(folder, '.config'), rcNames)),
+    ...filesIn(userFolder, ['config']),
+  ]
 }
 
-const projectFiles = (start: string, home: string): readonly string[] => {
+/** A file in a `.config` folder that loses to the used file, although that is not nearer. */
+export const hiddenBy = (used: string, files: readonly string[]): string | undefined =>
+  files
+    .slice(files.indexOf(used) + 1)
+    .find(
+      (file) =>
+        basename(dirname(file)) === '.config' && !dirname(used).startsWith(dirname(dirname(file)) + sep),
+    )
+
+const projectFolders = (start: string, home: string): readonly string[] => {
   const found: string[] = []
   for (const path of ancestors(start)) {
     if (path !== start && isShared(path)) break
-    const names = namesIn(path)
-    found.push(...filesIn(path, names, searchPlaces))
+    found.push(path)
     // Without a home directory, `home` is the root, which contains the folders of all users.
-    if (names.includes('.git') || (path === home && dirname(home) !== home)) return found
+    if (namesIn(path).includes('.git') || (path === home && dirname(home) !== home)) return found
   }
-  return found.filter((file) => dirname(file) === start)
+  return [start]
 }
 
 /**
@@ -75,8 +95,9 @@ const namesIn = (path: string): readonly string[] => {
 }
 
 /** Names match in any case. Of two names that differ only in case, the one in lower case comes first. */
-const filesIn = (folder: string, names: readonly string[], places: readonly string[]): readonly string[] =>
-  places
+const filesIn = (folder: string, places: readonly string[]): readonly string[] => {
+  const names = namesIn(folder)
+  return places
     .flatMap((place) =>
       names
         .filter((name) => name.toLowerCase() === place)
@@ -85,6 +106,7 @@ const filesIn = (folder: string, names: readonly string[], places: readonly stri
     )
     .map((name) => join(folder, name))
     .filter(mayHoldConfig)
+}
 
 const mayHoldConfig = (file: string): boolean => {
   try {

@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path'
 import type { Config, PreflightError } from '@restate-preflight/core'
-import { type Environment, findConfigFiles } from './config-search.ts'
+import { type Environment, findConfigFiles, hiddenBy } from './config-search.ts'
 import { withoutExtensions } from './file/extensions.ts'
 import type { FilesByPath } from './imports.ts'
 import { readConfig } from './read-config.ts'
@@ -19,6 +19,8 @@ export interface LoadedConfig {
   readonly directory: string
   /** Set if the file imports others. */
   readonly files?: FilesByPath
+  /** Another configuration that the user probably expects to apply. */
+  readonly hiddenFile?: string
   /** How the file was found. */
   readonly origin: 'flag' | 'environment' | 'search' | 'none'
   /** To show the position of errors that are found later. */
@@ -87,7 +89,8 @@ const findConfig = async ({
   translate = (value) => value,
 }: LoadOptions): Promise<InspectedConfig> => {
   const given = path ?? (env['RESTATE_PREFLIGHT_CONFIG'] || undefined)
-  for (const file of given === undefined ? findConfigFiles(cwd, env) : [resolve(cwd, given)]) {
+  const candidates = given === undefined ? findConfigFiles(cwd, env) : [resolve(cwd, given)]
+  for (const file of candidates) {
     const parsed = await readConfig(file, cwd, limitMs)
     if (parsed.value === undefined && given === undefined) continue
     const { source } = parsed
@@ -103,6 +106,7 @@ const findConfig = async ({
         ({ path }) => !unset.has(formatPath(path)),
       ),
     ]
+    const hiddenFile = hiddenBy(file, candidates)
     return {
       mistakes,
       config: config as Config,
@@ -110,6 +114,7 @@ const findConfig = async ({
       directory: dirname(source.file),
       origin: path !== undefined ? 'flag' : given !== undefined ? 'environment' : 'search',
       source,
+      ...(hiddenFile !== undefined && { hiddenFile }),
       ...(parsed.files && { files: parsed.files }),
     }
   }

@@ -128,9 +128,10 @@ export const wantedOf = ({ plan }: Prepared): readonly string[] =>
     .map(({ check }) => check.id)
 
 /** Where to search for the waivers of a run. */
-const waiversAt = ({ directory }: LoadedConfig, { waivers }: Settings) => ({
+const waiversAt = ({ directory, origin }: LoadedConfig, { waivers }: Settings) => ({
   cwd: process.cwd(),
   directory,
+  origin,
   file: waivers,
 })
 

@@ -30,14 +30,16 @@ export default class ConfigValidate extends PreflightCommand {
     const settings = this.settingsFrom(loaded, flags)
     const { plugins, plan } = await prepare(loaded, settings, { forStep: true })
     const waivers = await waiversOf(loaded, settings, plugins)
-    const { planned, left } = plan
-    const checks = planned.length + left.length
+    const { planned } = plan
+    const checks = plugins.flatMap((plugin) => plugin.checks).length
     this.log(
       `${loaded.file ?? 'No configuration found, using defaults'}: valid. ${counted(plugins.length, 'plugin')}, ${counted(checks, 'check')}, ${planned.length} enabled.`,
     )
     if (waivers !== undefined)
       this.log(`${waivers.file}: valid, ${counted(waivers.waivers.length, 'waiver')}.`)
-    for (const name of Object.keys(loaded.config.profiles ?? {})) {
+    const profiles = Object.keys(loaded.config.profiles ?? {})
+    this.warnAbout(loaded, flags, profiles)
+    for (const name of profiles) {
       const words = policyWords(this.settingsFrom(loaded, flags, name))
       this.log([`\nGate of profile ${name}:`, ...words.map((line) => `  ${line}`)].join('\n'))
     }

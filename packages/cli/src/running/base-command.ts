@@ -1,6 +1,7 @@
 import { basename } from 'node:path'
 import { Command } from '@oclif/core/command'
 import {
+  configWarnings,
   loadConfig,
   profileNames,
   resolveSettings,
@@ -16,15 +17,21 @@ import { formatsFor } from '../compat/formats.ts'
 import { ownShell } from '../connect/admin-token.ts'
 import { adminUrlOfCli } from '../connect/restate-cli.ts'
 import { blamedOnSavedFiles } from '../saved/suspects.ts'
+import { fitLine } from '../output/fit-line.ts'
+import { standardStreams } from '../output/streams.ts'
 import { keepStdoutForOutput } from '../output/standard-streams.ts'
 
 type Flags = SettingFlags & {
   readonly config?: string | undefined
+  readonly problems?: boolean | undefined
   readonly environment?: string | undefined
 }
 
 /** The base class of all commands. */
 export abstract class PreflightCommand extends Command {
+  /** A command can resolve its settings several times. */
+  readonly #warnings = new Set<string>()
+
   /** Rejects, so that `main` reports the error. oclif would set the exit code to 1, which means that a check failed. */
   protected override catch(error: Error): Promise<never> {
     return Promise.reject(blamedOnSavedFiles(error))
@@ -54,7 +61,18 @@ export abstract class PreflightCommand extends Command {
       translate: translateConfig,
     })
     await validateOutput(loaded, formatsFor(loaded.config.output))
+    this.warnAbout(loaded, flags, [])
     return loaded
+  }
+
+  /** Prints the warnings about the configuration and these profiles to stderr, unless `-q` is set. */
+  protected warnAbout(config: LoadedConfig, flags: Flags, profiles: readonly string[]): void {
+    if (flags.problems === true) return
+    for (const text of configWarnings(config, profiles)) {
+      if (!this.#warnings.has(text))
+        process.stderr.write(`${fitLine('▲ ', printable(text), standardStreams().stderr)}\n`)
+      this.#warnings.add(text)
+    }
   }
 
   /**
@@ -83,10 +101,12 @@ export abstract class PreflightCommand extends Command {
   protected settingsOfWords(config: LoadedConfig, flags: Flags, words: readonly unknown[]): Settings {
     const { profile, select } = meaningOfWords(words.map(String), profileNames(config.config))
     const selected = [...(flags.select ?? []), ...select]
-    return this.settingsFrom(
+    const settings = this.settingsFrom(
       config,
       { ...flags, select: selected.length === 0 ? undefined : selected },
       profile,
     )
+    this.warnAbout(config, flags, [settings.profile])
+    return settings
   }
 }

@@ -22,9 +22,9 @@ export interface EditableWaivers {
  * The waiver file from `--waivers` or the configuration, or the one next to the configuration. It may not exist yet.
  * @throws PreflightError RP1013 if it exists but cannot be read.
  */
-export const waiverFileOf = ({ directory }: LoadedConfig, { waivers }: Settings): EditableWaivers => {
+export const waiverFileOf = ({ directory, origin }: LoadedConfig, { waivers }: Settings): EditableWaivers => {
   const cwd = process.cwd()
-  const path = waiversPath({ cwd, directory, file: waivers }) ?? resolve(directory, waiversFileName)
+  const path = waiversPath({ cwd, directory, origin, file: waivers }) ?? resolve(directory, waiversFileName)
   const label = shortPath(path, cwd)
   return { path, label, text: existsSync(path) ? readWaiversText(path, label) : '' }
 }

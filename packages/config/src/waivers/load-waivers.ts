@@ -1,10 +1,11 @@
 import { existsSync } from 'node:fs'
-import { resolve } from 'node:path'
+import { basename, dirname, resolve } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
 import { fileProblem } from '@restate-preflight/core/host'
 import type { WaiverSet } from '@restate-preflight/engine'
 import { waiverLimits } from '../file/limits.ts'
 import { readTextFile } from '../file/read-file.ts'
+import type { LoadedConfig } from '../load-config.ts'
 import { shortPath } from '../validation/refusal.ts'
 
 /** The waiver file next to the configuration, which is used by default. */
@@ -14,6 +15,8 @@ export interface WaiverSource {
   readonly cwd: string
   /** The folder of the configuration; the working directory if there is none. */
   readonly directory: string
+  /** How the configuration was found. */
+  readonly origin?: LoadedConfig['origin']
   /** The requested file. */
   readonly file: string | null
   readonly checkIds: readonly string[] | null
@@ -21,10 +24,17 @@ export interface WaiverSource {
 }
 
 /** The waiver file to use; null if none was requested and there is none next to the configuration. */
-export const waiversPath = ({ cwd, directory, file }: Pick<WaiverSource, 'cwd' | 'directory' | 'file'>) => {
+export const waiversPath = ({
+  cwd,
+  directory,
+  origin,
+  file,
+}: Pick<WaiverSource, 'cwd' | 'directory' | 'origin' | 'file'>) => {
   if (file !== null) return resolve(cwd, file)
-  const beside = resolve(directory, waiversFileName)
-  return existsSync(beside) ? beside : null
+  // A project with its configuration in `.config` can keep its waivers one level up.
+  const folders =
+    origin === 'search' && basename(directory) === '.config' ? [directory, dirname(directory)] : [directory]
+  return folders.map((folder) => resolve(folder, waiversFileName)).find(existsSync) ?? null
 }
 
 /**
