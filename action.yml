@@ -91,7 +91,10 @@ inputs:
     description: Instead of running checks, ask whether the deployment with this ID, URL or ARN can be removed.
     default: ''
   wait:
-    description: How long to wait until the deployment can be registered or removed, for example 5m. With verify, how long to wait for its registration.
+    description: How long to wait until the gate passes, or the deployment can be registered or removed, for example 5m. With verify, how long to wait for its registration.
+    default: ''
+  gate:
+    description: Instead of check, run gate with this profile, for example pre-deploy. It also enforces custom checks about deployments, such as a freeze.
     default: ''
   profile:
     description: Built-in or configured profile, for example pre-deploy.
@@ -218,6 +221,7 @@ runs:
         INPUT_SMOKE_TEST: ${{ inputs.smoke-test }}
         INPUT_REMOVE: ${{ inputs.remove }}
         INPUT_WAIT: ${{ inputs.wait }}
+        INPUT_GATE: ${{ inputs.gate }}
         INPUT_PROFILE: ${{ inputs.profile }}
         INPUT_SELECT: ${{ inputs.select }}
         INPUT_SKIP: ${{ inputs.skip }}

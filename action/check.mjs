@@ -1,5 +1,5 @@
 /**
- * Runs `restate-preflight check`, `can-i`, `replay` or `verify`: annotations, a summary on the page of the run, the page that people read in the log,
+ * Runs `restate-preflight check`, `gate`, `can-i`, `replay` or `verify`: annotations, a summary on the page of the run, the page that people read in the log,
  * and a report. Never fails by what was found: the last step of the action does.
  * Environment: RUNNER_TEMP, GITHUB_OUTPUT, GITHUB_STEP_SUMMARY, PREFLIGHT (the folder of the installation), INPUT_*. Outputs: verdict,
  * grade, coverage, answer, result, previous, rollback, exit-code, report.
@@ -80,6 +80,7 @@ const commands = [
   { words: ['replay', '--output=github'], inputs: replayOn.length === 0 ? ['REPLAY_ON'] : [] },
   { words: ['verify', '--output=github'], inputs: ['VERIFY', 'SMOKE_TEST'] },
   { words: ['can-i', 'remove', 'deployment'], inputs: ['REMOVE'] },
+  { words: ['gate', '--output=github'], inputs: ['GATE'] },
   { words: ['check', '--output=github'], inputs: ['PROFILE'] },
 ]
 const selected = commands.filter(({ inputs }) => inputs.some((name) => input(name) !== ''))
@@ -93,16 +94,15 @@ const sarif = input('SARIF')
 const token = input('ADMIN_TOKEN')
 const operand = input(command.inputs[0])
 const smokeTest = input('SMOKE_TEST')
-/** After `--`, an operand is never taken for a flag. But that is where verify has its smoke test. */
-const operands =
-  command.words[0] === 'verify'
-    ? [
-        ...(operand === '' ? [] : [operand]),
-        ...(smokeTest === '' ? [] : ['--', 'bash', '-eo', 'pipefail', '-c', smokeTest]),
-      ]
-    : operand === ''
-      ? []
-      : ['--', operand]
+/** After `--`, an operand is never taken for a flag. But that is where gate has its command, and verify its smoke test. */
+const operands = ['verify', 'gate'].includes(command.words[0])
+  ? [
+      ...(operand === '' ? [] : [operand]),
+      ...(smokeTest === '' ? [] : ['--', 'bash', '-eo', 'pipefail', '-c', smokeTest]),
+    ]
+  : operand === ''
+    ? []
+    : ['--', operand]
 const args = [
   ...command.words,
   ...flags,
@@ -124,6 +124,10 @@ const check = () => {
   }
   if (input('VERIFY').startsWith('-')) {
     console.error('Invalid input "verify". Use the ID, URL or ARN of a deployment, or a service.')
+    return usageError
+  }
+  if (/^-|^(?:true|false)$/.test(input('GATE'))) {
+    console.error('Invalid input "gate". Use the name of a profile, for example pre-deploy.')
     return usageError
   }
   if (selected.length > 1) {
@@ -153,7 +157,8 @@ const check = () => {
 }
 const exitCode = check()
 
-if (existsSync(page)) {
+// gate has printed its page to stderr.
+if (existsSync(page) && command.words[0] !== 'gate') {
   // What a node calls itself must not become a command of the runner.
   const mark = randomUUID()
   stdout.write(`::stop-commands::${mark}\n${readFileSync(page, 'utf8')}\n::${mark}::\n`)

@@ -1,4 +1,4 @@
-import { readFile, writeFile } from 'node:fs/promises'
+import { copyFile, readFile, writeFile } from 'node:fs/promises'
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { validateAction } from '@action-validator/core'
@@ -11,7 +11,7 @@ import {
   type ActionRun,
   type Done,
 } from '../src/action-runner.ts'
-import { preflight } from '../src/preflight.ts'
+import { fixture, preflight } from '../src/preflight.ts'
 
 const recorded = (scenario: string) => join(repository, `packages/cli/test/recorded/${scenario}.json`)
 
@@ -95,6 +95,24 @@ describe('the action', () => {
     const { exitCode, outputs, logs } = await run({ from: recorded('node-killed'), fail: 'false' })
     expect({ exitCode, code: outputs['exit-code'] }).toEqual({ exitCode: 0, code: '1' })
     expect(logs['check']).toContain('::error')
+  })
+
+  it('enforces a freeze with gate, but not with profile', async () => {
+    const config = fixture('action-freeze.json')
+    await copyFile(join(repository, 'docs/examples/house-rules.ts'), fixture('action-rules.mts'))
+    const exitCodeOf = async (inputs: Readonly<Record<string, string>>, messages = {}) => {
+      const checks = { 'acme/no-freeze': { options: { from: '2000-01-01', until: '2999-01-01' }, messages } }
+      await writeFile(
+        config,
+        JSON.stringify({ plugins: ['./action-rules.mts'], enforceCustomChecks: true, checks }),
+      )
+      const { exitCode, summary } = await run({ ...inputs, from: recorded('healthy'), config })
+      return [exitCode, summary.includes('Changes are frozen')]
+    }
+    expect(await exitCodeOf({ gate: 'pre-deploy' })).toEqual([1, true])
+    expect(await exitCodeOf({ gate: 'pre-deploy' }, { reported: 'low' })).toEqual([0, true])
+    expect(await exitCodeOf({ profile: 'pre-deploy' })).toEqual([0, false])
+    expect(await exitCodeOf({ gate: '--help' })).toEqual([2, false])
   })
 
   it('passes its inputs to the command', async () => {
