@@ -37,14 +37,14 @@ export const configPage = (file: string, plugins: readonly Plugin[]): Promise<st
   if (missing.length > 0) throw new Error(`${file}: no doc comment of ${listed(missing)}`)
   return referencePage(
     { title: 'Configuration', from: 'packages/core/src/settings/config.ts' },
-    'All settings of a configuration file. All of them are optional. restate-preflight uses the file that `--config` names, or the nearest one in the working directory and its parent folders. Flags and [environment variables](environment.md) override it. `restate-preflight config init` creates a configuration file, and `restate-preflight config validate` checks it.',
-    'In YAML and JSON, `${NAME}` is replaced by the environment variable. Those of a cluster or of `serve` need to be set only for commands that use it. Editors can complete and validate the file with the schema `restate-preflight/dist/schema/config-v1.schema.json`.',
+    'This page lists all settings of `restate-preflight.config.yaml`. Each of them is optional, and flags and [environment variables](environment.md) override it. For a whole file, the other file names and the search order, see [Write a configuration](../how-to/configure.md).',
+    'In YAML and JSON, `${NAME}` is replaced by the environment variable. A variable under `clusters` or `serve` is only needed by commands that use that section. For example, `check` runs without `SLACK_URL`. Editors can complete and validate the file with the schema `restate-preflight/dist/schema/config-v1.schema.json`.',
     'Durations may be written as `90s`, `1h30m`, `5 min`, `2d`, `2w` or `PT5M`, and sizes as `500GB`, `500G`, `500GiB` or `500Gi`. YAML may use anchors, aliases and merge keys (`<<`). Top-level keys that start with `x-` are ignored, so they can hold anchors. Files may be UTF-8 or UTF-16. See also the [limits](limits.md#files).',
-    '`$import: FILE` or a list of files includes shared settings, which the importing file overrides. Objects are merged, so a new severity of a check keeps its options. Lists are joined, and a file that is imported twice counts once. To replace a list or an object instead, write `allowed: { $replace: [a] }`. `config print` shows which file sets each value.',
+    '`$import: FILE` or a list of files includes shared settings, which the importing file overrides. Objects are merged, so a new severity of a check keeps its options. Lists are joined, and a file that is imported twice is applied once. To replace a list or an object instead, write `allowed: { $replace: [a] }`. `config print` shows which file sets each value.',
     'Paths are relative to the main configuration file. A plugin is also searched relative to the imported file that names it, and a package next to the installed command. If a path exists in both places, both plugins run. If they have the same namespace, the imported one is left out with a warning.',
     ...sections.flatMap(([name, keys]) => [`## ${titleOf(name, interfaces)}`, table(name, keys)]),
     '## Built-in profiles',
-    `A profile with the same name in the configuration replaces a built-in profile. It can also extend it. The cost is for a healthy cluster with ${typicalSize.nodes} nodes and ${typicalSize.partitions} partitions, while its metadata does not change.`,
+    `A profile with the same name in the configuration replaces a built-in profile, and runs print a warning about the settings that it loses. To keep them, add \`extends\` with that name. The cost is for a healthy cluster with ${typicalSize.nodes} nodes and ${typicalSize.partitions} partitions, while its metadata does not change.`,
     markdownTable(
       ['profile', 'purpose', 'cost', 'settings'],
       Object.entries(builtinProfiles).map(([name, profile]) => [
@@ -177,7 +177,8 @@ const refusals = (key: string, within: Key['within']): string => {
 
 /** `null is not a list (did you mean …)` → `a list`. */
 const wordsOf = ({ reason }: Mistake): readonly string[] => {
-  const [, words] = /^(?:.*: )?\S+ is not (.*?)(?: \(did you mean .*|: expected .*)?$/.exec(reason) ?? []
+  const [, words] =
+    /^(?:.*: )?(?:the value|\S+) is not (.*?)(?: \(did you mean .*|: expected .*)?$/.exec(reason) ?? []
   return words === undefined ? [] : [words]
 }
 

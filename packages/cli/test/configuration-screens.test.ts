@@ -1,0 +1,64 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { loadConfig, resolveSettings } from '@restate-preflight/config'
+import { pretty } from '@restate-preflight/reporters'
+import { describe, expect, it } from 'vitest'
+import { prepare } from '../src/check/prepare.ts'
+import { describeError } from '../src/running/errors.ts'
+import { temporaryFolder } from './folder.ts'
+import { runInProcess } from './in-process.ts'
+
+const read = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8')
+const from = JSON.parse(read('e2e/recorded/tutorial/healthy.json')) as object
+const [, example = ''] = /```yaml\n(.*?)```/s.exec(read('docs/how-to/configure.md')) ?? []
+
+const load = async (text: string) => {
+  await using folder = await temporaryFolder()
+  writeFileSync(folder.file('restate-preflight.config.yaml'), text)
+  const config = await loadConfig({ cwd: folder.path, env: {} })
+  return (await prepare(config, resolveSettings({ config, flags: {}, env: {} }))).config
+}
+
+const run = async (line: string, yaml: string) => runInProcess(line, { from, config: await load(yaml) })
+
+it('shows the screens of the guide', async () => {
+  const { report, exitCode } = await run('check', example)
+  const error = await load(example.replace('no-destination', 'no-destinaton')).catch(
+    (thrown: unknown) => thrown,
+  )
+  const screens = Object.entries({
+    check: pretty(report, { width: 80 }),
+    'config validate': describeError(error, [], { isTerminal: true, width: 80, color: false }),
+  }).map(([name, text]) => `${`── ${name} `.padEnd(80, '─')}\n${text}`)
+  expect(exitCode).toBe(1)
+  await expect(screens.join('\n')).toMatchFileSnapshot('./screens/configured.txt')
+})
+
+describe('the severity of a check', () => {
+  it('leaves a note as it is, and the report shows a setting that changes it', async () => {
+    const { exitCode, screen } = await run('check', 'checks: { health/snapshots-taken: high }')
+    const [, setting = ''] = /^ +(checks: .*)/m.exec(screen) ?? []
+    expect([exitCode, (await run('check', setting)).exitCode]).toEqual([0, 1])
+  })
+
+  it('has less priority than that of a message', async () => {
+    const { report, screen } = await run(
+      'check',
+      'checks: { health/snapshots-taken: { severity: high, messages: { no-destination: low } } }',
+    )
+    expect(report.findings.find(({ message }) => message === 'no-destination')?.severity).toBe('low')
+    expect(screen).not.toContain('configured severity')
+  })
+})
+
+it.each([
+  ['check audit', 'audit: { skip: [services] }', 'audit'],
+  ['gate pre-deploy', 'pre-deploy: { failOn: medium }', 'pre-deploy'],
+  ['check nightly', 'audit: {}, nightly: { extends: audit }', 'audit'],
+  ['check audit -q', 'audit: {}', undefined],
+  ['check', 'audit: {}, default: {}', undefined],
+  ['check audit', 'audit: { extends: audit }', undefined],
+  ['check audit', 'audit: { costly: false, failOn: high, failOnUnknown: never }', undefined],
+])('%s with the profiles { %s } asks to extend %s', async (line, profiles, name) => {
+  const { stderr } = await run(line, `profiles: { ${profiles} }`)
+  expect(/add `extends: ([\w-]+)`/.exec(stderr)?.[1]).toBe(name)
+})
