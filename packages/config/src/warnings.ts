@@ -1,6 +1,6 @@
 import { type Config, list } from '@restate-preflight/core'
 import type { LoadedConfig } from './load-config.ts'
-import { builtinProfiles, layersOf } from './profiles.ts'
+import { type builtinProfiles, layersOf } from './profiles.ts'
 
 /** What is valid in a configuration, but probably has another effect on runs of these profiles than intended. */
 export const configWarnings = (
