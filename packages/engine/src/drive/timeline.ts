@@ -20,6 +20,8 @@ export interface TimedRead {
 export interface ReadRequest extends Omit<CollectRequest, 'signal'> {
   /** For a re-check of the findings of an earlier read: how long after that read it is due, in milliseconds. */
   readonly recheckAfterMs?: number
+  /** Whether this re-check comes early and without probes, and only counts if it leaves no doubt. */
+  readonly isBrief?: true
   /** Whether it only adds the costly facts that can explain an outage to the reported read. */
   readonly isForCauses?: true
 }

@@ -1,7 +1,7 @@
 import { defineCheck, facts } from '@restate-preflight/core'
 import { describe, expect, it } from 'vitest'
 import { applied, makesProgress } from '../../../test/leaders.ts'
-import { aged, run, sourceOf, young } from '../../../test/runs.ts'
+import { aged, alive, run, sourceOf, young } from '../../../test/runs.ts'
 import { recordedSource } from '../../source.ts'
 
 describe('a run with a leader that may be stuck or busy', () => {
@@ -10,20 +10,41 @@ describe('a run with a leader that may be stuck or busy', () => {
     checks.map(({ id, outcome }) => `${id} ${outcome}`)
 
   it('compares snapshots, although another finding decided the gate', async () => {
-    const { source } = sourceOf(applied(1), applied(2, 1_500))
+    const { source } = sourceOf(applied(1), applied(900, 1_500))
     const { report, waits } = await run(source, [certain, makesProgress])
-    expect(waits).toEqual([2_000])
+    expect(waits).toEqual([100])
     expect(outcomes(report)).toEqual(['test/certain finding', 'test/progress pass'])
   })
 
   it('reports it if it has applied nothing for 6 seconds', async () => {
     const { source } = sourceOf(applied(1), applied(1, 1_500))
     const { report, waits } = await run(source, [certain, makesProgress])
-    expect(waits).toEqual([2_000, 4_000])
+    expect(waits.reduce((sum, ms) => sum + ms)).toBe(6_000)
     expect(outcomes(report)).toEqual(['test/certain finding', 'test/progress finding'])
     expect(new Set(report.findings.map(({ confirmation }) => confirmation))).toEqual(
       new Set(['not-needed', 'confirmed']),
     )
+  })
+
+  it('repeats no probes if the leader was only busy, and gets the same from the recording', async () => {
+    const { source, requests } = sourceOf(applied(1), applied(1), applied(900, 1_500).forget(facts.probes))
+    const live = await run(source, [makesProgress])
+    expect(requests.map(({ needs }) => needs.has(facts.probes.id))).toEqual([true, false, false])
+    const { report } = await run(recordedSource(live.recording), [makesProgress])
+    expect([live.report.verdict, report.verdict]).toEqual(['ok', 'ok'])
+  })
+
+  it('reads the rest if a brief read shows a change', async () => {
+    const { source, requests } = sourceOf(applied(1), applied(1_000, 1_500).down('N3'))
+    const { report } = await run(source, [makesProgress, alive])
+    expect(requests.slice(0, 3).map(({ needs }) => needs.has(facts.probes.id))).toEqual([true, false, true])
+    expect(report.verdict).toBe('failing')
+  })
+
+  it('finds a leader that applies one more record, and then stops', async () => {
+    const stopped = Array.from({ length: 6 }, () => applied(2, 700))
+    const { report } = await run(sourceOf(applied(1), ...stopped, applied(2, 1_500)).source, [makesProgress])
+    expect(report.verdict).toBe('failing')
   })
 
   it('records only what it read, and derives the same from the recording', async () => {

@@ -202,7 +202,7 @@ const byTarget = ({ judgements }: JudgedPlan): ReadonlyMap<string, Outcome> =>
 const keyOf = ({ kind, id }: Target): string => `${kind} ${id}`
 
 /** When an admin node last asked the nodes for their state, in milliseconds since the epoch; null if none has. */
-const lastRefreshMs = (snapshot: Snapshot): number | null => {
+export const lastRefreshMs = (snapshot: Snapshot): number | null => {
   const refreshes = snapshot.nodes.flatMap(({ key }) => {
     const fact = factOf(snapshot, facts.clusterState, key)
     return fact.status === 'collected' && fact.value.refreshedAgoMs !== null

@@ -5,6 +5,7 @@ import { recheckRead, type RecheckProgress } from '../confirm/confirm.ts'
 import { type Decide, done, type Next } from '../../drive/decide.ts'
 import type { ConfirmedOutcome, JudgedCheck } from '../../report/judged-check.ts'
 import { silentNodes } from '../sightings.ts'
+import { briefReadBefore } from './brief-reads.ts'
 import { fullRequest, pollRequest } from './requests.ts'
 import { firstRule, type RuleInput, type RunStep, settleLeftMs } from './rules.ts'
 import { type RunPlan, type RunSituation, situationAfter } from './situation.ts'
@@ -60,7 +61,8 @@ const carryOut = (step: RunStep, input: RuleInput): Next<RunFindings, RunProgres
       }
     case 'recheck': {
       const read = recheckRead(situation, step.afterMs, input)
-      return { ...read, progress: { ...read.progress, kind: 'confirming', snapshot } }
+      const brief = input.isLive ? briefReadBefore(situation, step.afterMs, nowMs) : null
+      return { ...read, ...brief, progress: { ...read.progress, kind: 'confirming', snapshot } }
     }
     case 'read-causes':
       return {

@@ -37,6 +37,12 @@ export const recheckRequest = (first: Snapshot, due: readonly FoundDraft[], afte
   return { ...fullRequest(needs, silentNodes(first, afterMs)), withoutEpochs, recheckAfterMs: afterMs }
 }
 
+/** Only the nodes, with what the facts in doubt compare. However late it is, it cannot show that something is stuck. */
+export const briefRequest = (first: Snapshot): ReadRequest => {
+  const request = recheckRequest(first, [], 0)
+  return { ...request, needs: request.needs.difference(new Set([facts.probes.id])), isBrief: true }
+}
+
 /** Whether a finding depends on partition epochs. They are the most expensive part of a re-check. */
 const restsOnEpochs = ({ planned: { check }, draft: { evidence } }: FoundDraft): boolean =>
   neededFacts([check]).some(({ id }) => id === facts.epoch.id) ||

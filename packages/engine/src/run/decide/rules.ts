@@ -140,9 +140,11 @@ export const runRules = [
     // The views are read first, and age while the epochs of a large cluster are read. The rules above then judge the re-check.
     name: 'slow-read',
     step: (input) => {
-      const { snapshot, rechecks } = input.situation
-      if (!input.isLive || rechecks.length > 0 || settleLeftMs(input) <= 0) return null
-      return hasOverdueView(snapshot, input) ? recheck(0) : null
+      const { snapshot, rechecks, briefReads } = input.situation
+      if (!input.isLive || rechecks.length > 0) return null
+      // What a brief read has left open is checked even if the time has run out.
+      if (briefReads !== undefined) return recheck(0)
+      return settleLeftMs(input) > 0 && hasOverdueView(snapshot, input) ? recheck(0) : null
     },
   },
 ] as const satisfies readonly RunRule[]

@@ -7,6 +7,7 @@ import type { TimedRead } from '../../drive/timeline.ts'
 import { judgeSnapshot } from '../../judge/judge.ts'
 import { checksFor, type PlannedCheck } from '../../select/plan.ts'
 import { ageMs, type Sightings, sightingsAfter } from '../sightings.ts'
+import { afterBriefRead, type BriefReads } from './brief-reads.ts'
 import { type Changes, changesBetween, noChanges } from './changes.ts'
 import { type Glimpses, glimpsesAfter, withRestarts } from './restarts.ts'
 
@@ -34,6 +35,7 @@ export interface RunSituation extends Confirming {
   readonly roundsStartedMs: readonly number[]
   /** Whether an earlier round ended with a leader that was falling behind. */
   readonly wasBehind: boolean
+  readonly briefReads?: BriefReads
   /** What was read for the checks in `explaining`. */
   readonly furtherFacts?: Snapshot['facts']
 }
@@ -50,7 +52,7 @@ export const situationAfter = (
   const { recheckAfterMs } = given.request
   if (before !== undefined && recheckAfterMs !== undefined) {
     const after = afterRecheck(before, { snapshot: given.snapshot, afterMs: recheckAfterMs })
-    return {
+    const rechecked = {
       ...before,
       ...after,
       glimpses,
@@ -58,6 +60,7 @@ export const situationAfter = (
       lifecycle: after.snapshot === before.snapshot ? before.lifecycle : lifecycleOf(after.snapshot),
       changes: changesBetween(before.read.snapshot, given.snapshot),
     }
+    return given.request.isBrief === true ? afterBriefRead(before, rechecked, given) : rechecked
   }
   const read = { ...given, snapshot: withRestarts(given.snapshot, glimpses) }
   const sameRound = before?.rechecks.length === 0 ? before : undefined
