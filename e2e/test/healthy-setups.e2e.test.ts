@@ -39,7 +39,7 @@ interface Setup {
 }
 
 const gate = 'gate pre-deploy'
-const callsUnread = /calls [\w ]*could not be read/
+const callsUnread = /^\s*[^\s✓].*The calls of the services could not be read/
 
 /** The profiles take turns in their way in. `maintenance` always needs a node. */
 const profileRows = (turn: number): readonly Row[] => [
@@ -68,7 +68,7 @@ const setups: readonly Setup[] = [
     env: { RESTATE_ADMIN__QUERY_ENGINE__MEMORY_SIZE: '4MiB' },
     rows: [
       [gate, 'the Admin API', callsUnread],
-      ['can-i register ENDPOINT', 'the Admin API', callsUnread],
+      ['can-i register ENDPOINT', 'the Admin API', /the calls could not be read/],
       ['wait --for serving --timeout 1m', 'the Admin API'],
       [gate, 'nginx that refuses above 10 requests a second'],
       [gate, 'nginx that refuses above 2 requests a second'],

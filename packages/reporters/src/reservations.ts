@@ -5,6 +5,7 @@ import type { Report } from '@restate-preflight/engine'
 /** Whether a run has seen a problem of callers or lacks evidence, even if it has passed. It then gets no tick, and does not say "works". */
 export const hasReservations = (report: Report): boolean =>
   (report.evidence?.isNeeded === true && report.evidence.source === null) ||
+  (report.scope?.services.status === 'examined' && report.scope.services.isInDoubt === true) ||
   report.cluster.impact.problem !== null ||
   describeUnprovenCalls(report) !== null ||
   findAdvisoryProblem(report) !== undefined ||
