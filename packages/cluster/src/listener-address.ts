@@ -54,5 +54,5 @@ export const openListener = async (
 }
 
 /** These servers have no TLS, even if the fabric port has. */
-const withPort = ({ host }: Address, port: number): Address =>
+export const withPort = ({ host }: Address, port: number): Address =>
   parseAddress(`http://${host.includes(':') ? `[${host}]` : host}:${port}`)

@@ -7,6 +7,7 @@ import {
   snapshotSchemaVersion,
   withFacts,
 } from '@restate-preflight/core/host'
+import { createEarlyContact } from './admin/early-contact.ts'
 import { forgive, rest } from './admin/query-budget.ts'
 import { adminFactsFor, servicesReader } from './admin/with-services.ts'
 import { assemble } from './assemble/assemble.ts'
@@ -98,7 +99,10 @@ export const openCluster = (options: ClusterOptions): Cluster => {
     if (running === 1) sessions.renew()
     try {
       const plan = planFor(needs, withoutEpochs)
+      using early = createEarlyContact(options)
       const { collected, snapshot } = await readAllNodes({
+        // Later reads often poll a cluster that is not ready for queries.
+        onAdmin: keys.size === 0 && adminFactsFor(options, asked, true).length > 0 ? early.begin : undefined,
         singleAddress: options.singleAddress ?? false,
         plan,
         largeValues: asked.largeValues,
@@ -112,7 +116,7 @@ export const openCluster = (options: ClusterOptions): Cluster => {
       const probing = plan.wants(facts.probes)
         ? withProbes(snapshot, ending).then((probed) => withIngressCounts(probed, collected.ingressCounts))
         : undefined
-      const complete = await withServices(snapshot, asked, ending, probing)
+      const complete = await withServices(snapshot, asked, ending, probing, early)
       const api = factOf(complete, facts.adminApi)
       if (api.status === 'collected')
         lastRead = {

@@ -177,6 +177,20 @@ describe('queries', () => {
       else void asked.then(answer)
     })
 
+  it('wait for the last node, but the Admin API is contacted before', async () => {
+    using api = await adminApi(true)
+    await using hanging = await simulate()
+    await hanging.pause('n3')
+    const timeouts = { connectTimeoutMs: 600_000, rpcTimeoutMs: 600_000 }
+    await using cluster = openCluster({
+      addresses: parseAddresses(hanging.addresses.slice(0, 1)),
+      admin: api.admin,
+      ...timeouts,
+    })
+    void cluster.collect()
+    await expect.poll(() => api.paths, { timeout: 30_000 }).toEqual(['/version'])
+  })
+
   it('are sent during the probes, and count no calls if there are none', async () => {
     using api = await adminApi(true)
     using ingress = await ingressAfter(api.asked, 404)

@@ -20,14 +20,15 @@ import {
 } from '@restate-preflight/core/host'
 import type { AdminApi } from '@restate-preflight/core/model'
 import { listenerAddress, openListener } from '../listener-address.ts'
-import { closedAfterMs, type ClusterOptions, type CollectOptions } from '../options.ts'
+import type { ClusterOptions, CollectOptions } from '../options.ts'
 import { isBlocked } from '../passage.ts'
 import { currentTls } from '../tls.ts'
-import { openAdminClient, type AdminClient } from './admin-client.ts'
+import type { AdminClient } from './admin-client.ts'
+import { createAttempt, type EarlyContact, timeoutsForNode } from './early-contact.ts'
 import type { AdminEndpoint } from './exchange.ts'
 import { once } from './once.ts'
 import { forgive, withBudget } from './query-budget.ts'
-import { readAdminApi, serviceReads, withPartitionsAnswer } from './read-services.ts'
+import { serviceReads, withPartitionsAnswer } from './read-services.ts'
 import { readStoredCalls } from './stored-calls.ts'
 
 /**
@@ -39,6 +40,7 @@ export type WithServices = (
   asked: CollectOptions,
   signal: AbortSignal,
   probing?: Promise<Snapshot>,
+  early?: EarlyContact,
 ) => Promise<Snapshot>
 
 const adminFacts = { ...serviceFacts, storedCalls }
@@ -58,11 +60,11 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
     snapshot: Snapshot,
     given: Promise<AdminEndpoint> | undefined,
     signal: AbortSignal,
+    early: EarlyContact | undefined,
   ): Promise<Opened> => {
-    const { connectTimeoutMs, rpcTimeoutMs: timeoutMs } = options
     const obstacle = obstacleIn(snapshot)
     if (obstacle !== null) throw obstacle
-    if (given !== undefined) return firstToAnswer([await given], signal)
+    if (given !== undefined) return firstToAnswer([await given], signal, early)
     const candidates = servingNodes(snapshot)
       .filter((node) => listenerAddress(snapshot, node, 'admin', options.addressMap) !== null)
       .slice(0, maxCandidates)
@@ -81,15 +83,14 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
         socketPath,
         passage: listener.way,
         tls,
-        connectTimeoutMs: Math.min(connectTimeoutMs ?? Infinity, closedAfterMs(options)),
-        timeoutMs,
+        ...timeoutsForNode(options),
       }
     })
     if (endpoints.length === 0)
       throw leftOut(
         listeners.map((listener) => listener?.way).find(isBlocked)?.message ?? 'no Admin API was found',
       )
-    return firstToAnswer(endpoints, signal).catch((error: unknown) => {
+    return firstToAnswer(endpoints, signal, early).catch((error: unknown) => {
       throw signal.aborted || !PreflightError.is(error) || error.code === 'RP2423'
         ? error
         : leftOut(whyUnusable(error), error)
@@ -99,7 +100,7 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
   // After a probe without an answer, queries would probably hang too, so the next read waits for its probes.
   let wasUnanswered = false
 
-  return async (unprobed, asked, ending, probing = Promise.resolve(unprobed)) => {
+  return async (unprobed, asked, ending, probing = Promise.resolve(unprobed), early) => {
     const names = adminFactsFor(options, asked, unprobed.addresses.length > 0)
     if (names.length === 0) return probing
     const snapshot = wasUnanswered ? await probing : unprobed
@@ -113,7 +114,7 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
       ({ url }) => url,
       () => undefined,
     )
-    const opening = open(snapshot, given, signal)
+    const opening = open(snapshot, given, signal, early)
     const reads = opening.then(({ client, api }) => {
       const own = serviceReads(withBudget(client), api, asked, signal)
       const invocations = once(own.invocations)
@@ -211,18 +212,22 @@ const servingNodes = (snapshot: Snapshot): readonly string[] => {
 }
 
 /** Tries the endpoints at the same time, so that closed ports delay a run only once. Rejects with the error of the first. */
-const firstToAnswer = async (endpoints: readonly AdminEndpoint[], signal: AbortSignal): Promise<Opened> => {
-  const clients = await Promise.all(endpoints.map(openAdminClient))
+const firstToAnswer = async (
+  endpoints: readonly AdminEndpoint[],
+  signal: AbortSignal,
+  early: EarlyContact | undefined,
+): Promise<Opened> => {
+  const attempts = await Promise.all(
+    endpoints.map(async (one) => (await early?.take(one, signal)) ?? createAttempt(one, signal)),
+  )
   let chosen: Opened | undefined
   try {
-    chosen = await Promise.any(
-      clients.map(async (client) => ({ client, api: await readAdminApi(client, signal) })),
-    )
+    chosen = await Promise.any(attempts.map(async ({ client, answer }) => ({ client, api: await answer() })))
     return chosen
   } catch (error) {
     throw (error as AggregateError).errors[0]
   } finally {
-    for (const client of clients) if (client !== chosen?.client) client[Symbol.dispose]()
+    for (const { client } of attempts) if (client !== chosen?.client) client[Symbol.dispose]()
   }
 }
 

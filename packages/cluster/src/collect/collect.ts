@@ -103,7 +103,11 @@ export const collect = async (context: CollectContext): Promise<AllCollected> =>
   // An admin node waits three seconds for a node that hangs. This must not begin only after the same node has timed out here.
   const queried = changes
     .until(() => isOver || (areKeysRead() && answeringAdmins(collection).length > 0) || undefined)
-    .then(() => readThroughAdmin(collection))
+    .then(() => {
+      const [admin] = answeringAdmins(collection)
+      if (admin !== undefined) context.onAdmin?.(admin)
+      return readThroughAdmin(collection)
+    })
   await tasks.settled()
   isOver = true
   changes.notify()

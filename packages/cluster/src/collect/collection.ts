@@ -22,6 +22,8 @@ export interface CollectContext {
   readonly now: () => Date
   readonly sleep: (ms: number, signal: AbortSignal) => Promise<void>
   readonly session: (address: Address) => Session
+  /** Called when the keys of the store were read, with the first admin node that has answered. */
+  readonly onAdmin?: ((admin: Contact) => void) | undefined
   /** The error of a node to skip, by node key or address; undefined for all others. */
   readonly skipped: (key: string) => ErrorRecord | undefined
 }
