@@ -180,7 +180,7 @@ describe('queries', () => {
   it('wait for the last node, but the Admin API is contacted before', async () => {
     using api = await adminApi(true)
     await using hanging = await simulate()
-    await hanging.pause('n3')
+    await hanging.hang('n3')
     const timeouts = { connectTimeoutMs: 600_000, rpcTimeoutMs: 600_000 }
     await using cluster = openCluster({
       addresses: parseAddresses(hanging.addresses.slice(0, 1)),
