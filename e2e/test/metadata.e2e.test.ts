@@ -180,6 +180,19 @@ describe('the metadata of a real cluster', () => {
     expect(stdout).toContain(`-- body, ${bytes.length - 5} bytes from 5`)
   })
 
+  it('is available as the document of restatectl, but never with hidden secrets or for an untested key', async () => {
+    const ours = (key: string) => metadata(address, 'get', key, '-o', 'restatectl')
+    const { stdout } = await ours('partition_table')
+    expect(stdout).toContain('"end": 18446744073709551615,')
+    const theirs = await cluster.restatectl(['metadata', 'get', '-k', 'partition_table'])
+    expect(JSON.parse(stdout)).toEqual(JSON.parse(theirs.stdout))
+    expect(await Promise.all(['schema_registry', 'rule_book', 'pp_epoch_9'].map(ours))).toMatchObject([
+      { exitCode: 2, stdout: '' },
+      { exitCode: 2, stdout: '' },
+      { exitCode: 1, stdout: '' },
+    ])
+  })
+
   it('has no value for an unknown key, and cannot be read from an unknown node', async () => {
     expect(await asJson<Got>(address, 'get', 'nothing_here')).toMatchObject({
       exitCode: 1,

@@ -14,5 +14,5 @@ export type { MetadataRead } from './metadata/read.ts'
 export { openCluster, type Cluster } from './open-cluster.ts'
 export type { ClusterOptions } from './options.ts'
 /** The structure of stored metadata values, for tools that display it. */
-export { codecName, decodeMetadataValue, envelopeFields } from '@restate-preflight/wire'
+export { codecName, decodeMetadataValue, envelopeFields, toRestatectlJson } from '@restate-preflight/wire'
 export { readTlsFiles, type TlsMaterial } from './tls.ts'

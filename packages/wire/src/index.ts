@@ -31,6 +31,7 @@ export {
   type Decoders,
 } from './metadata/decoders.ts'
 export { decodeMetadataValue } from './metadata/decode-metadata-value.ts'
+export { toRestatectlJson } from './metadata/restatectl-json.ts'
 export { codecName } from './metadata/envelope.ts'
 export { toCachedValue, toMetadataValue } from './metadata/metadata-value.ts'
 export type { VersionedValue } from './gen/restate/metadata.ts'

@@ -1,5 +1,5 @@
 import { expect } from 'vitest'
-import { decodeMetadataValue, type Decoders } from '../src/index.ts'
+import { decodeMetadataValue, type Decoders, toRestatectlJson } from '../src/index.ts'
 import { openEnvelope } from '../src/metadata/envelope.ts'
 import type { FlexValue } from '../src/metadata/flex-value.ts'
 import { decodeFlexbuffers } from '../src/metadata/flexbuffers.ts'
@@ -25,6 +25,7 @@ export const expectSameAsPrinted = (key: RecordedKey, { base64, printed, version
   expect(untyped(bytes)).toEqual(tree)
   const { name, normalise } = oracles[key]
   const decoded = decoders[name](bytes)
+  const { nodes, logs } = JSON.parse(printed) as { nodes?: [number][]; logs?: [number][] }
   expect(decoded).toEqual({
     codec: 2,
     bytes: bytes.length,
@@ -32,10 +33,12 @@ export const expectSameAsPrinted = (key: RecordedKey, { base64, printed, version
       ok: true,
       value: normalise(tree),
       unknownFields: [],
+      order: (nodes ?? logs)?.map(([id]) => id),
       digest: expect.stringMatching(/^[0-9a-f]{64}$/) as string,
     },
   })
   expect(decoded.body.ok && decoded.body.value.version).toBe(version)
+  expect(parsePrinted(toRestatectlJson(bytes) ?? '')).toEqual(tree)
   expectNoSecret(key, bytes)
 }
 

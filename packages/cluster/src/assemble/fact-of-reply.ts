@@ -37,6 +37,8 @@ export const digestOf = <T extends { readonly version: number }>({
   digest: body.ok ? body.digest : null,
   failure: body.ok ? null : body.failure,
   unknownFields: body.ok ? body.unknownFields : [],
+  ...(body.ok && body.refusal && { refusal: body.refusal }),
+  ...(body.ok && body.order && { order: body.order }),
 })
 
 export const undecodable = (what: string, { path, offset, reason }: DecodeFailure): ErrorRecord =>

@@ -5,7 +5,16 @@
 
 import { builtInFact } from './fact-origin.ts'
 import type { ClusterState, NodeState, Stage } from '../lifecycle/state.ts'
-import type { Instant, Json, TermSample, U64 } from '../model/index.ts'
+import type {
+  EpochMetadata,
+  Instant,
+  Json,
+  Logs,
+  NodesConfiguration,
+  PartitionTable,
+  TermSample,
+  U64,
+} from '../model/index.ts'
 
 /** The state of the cluster and its nodes in an earlier snapshot, for comparison. */
 export interface EarlierSnapshot {
@@ -25,11 +34,29 @@ export interface EarlierSnapshot {
   }[]
   /** The metadata at that time; missing in snapshots of older versions. */
   readonly metadata?: EarlierMetadata
+  /** The edits of the metadata up to the current snapshot that are not undone, the oldest first; missing in snapshots of older versions. */
+  readonly edits?: readonly MetadataEdit[]
   /** The recent terms of the metadata store, the oldest first; missing in snapshots of older versions. */
   readonly terms?: readonly TermSample[]
   /** The services in the last run that saw any. Missing if none did, or if the cluster has had none for a day. */
   readonly services?: EarlierServices | undefined
 }
+
+/** A change of a metadata key that Restate never makes itself. */
+export interface MetadataEdit {
+  readonly key: string
+  /** The first version that was seen with the change. */
+  readonly version: number
+  /** The last value that was seen without it. */
+  readonly good: TypedMetadata
+}
+
+/** A decoded metadata value by kind. */
+export type TypedMetadata =
+  | { readonly kind: 'nodes-configuration'; readonly value: NodesConfiguration }
+  | { readonly kind: 'partition-table'; readonly value: PartitionTable }
+  | { readonly kind: 'logs'; readonly value: Logs }
+  | { readonly kind: 'epoch'; readonly value: EpochMetadata }
 
 /** The registered services in an earlier run. */
 export interface EarlierServices {

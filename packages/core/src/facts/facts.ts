@@ -83,6 +83,10 @@ export interface MetadataDigest {
   readonly digest: string | null
   readonly failure: DecodeFailure | null
   readonly unknownFields: readonly string[]
+  /** Why the known versions of Restate cannot decode a value that restate-preflight can. */
+  readonly refusal?: DecodeFailure
+  /** The IDs of the nodes or logs in their stored order, which a JSON patch refers to. */
+  readonly order?: readonly number[]
 }
 
 /** A linearizable read of `nodes_config` through one node. */

@@ -1,24 +1,13 @@
 import type { MetadataDigest } from '../facts/facts.ts'
-import type {
-  EpochMetadata,
-  Instant,
-  Json,
-  Logs,
-  NodesConfiguration,
-  PartitionTable,
-} from '../model/index.ts'
+import type { TypedMetadata } from '../facts/earlier-run-facts.ts'
+import type { Instant, Json } from '../model/index.ts'
 import { isRecord } from '../words/unknown-values.ts'
 
 /** A decoded metadata value by kind. `plain` is a value without a typed decoder, as a tree. */
-export type MetadataObject =
-  | { readonly kind: 'nodes-configuration'; readonly value: NodesConfiguration }
-  | { readonly kind: 'partition-table'; readonly value: PartitionTable }
-  | { readonly kind: 'logs'; readonly value: Logs }
-  | { readonly kind: 'epoch'; readonly value: EpochMetadata }
-  | { readonly kind: 'plain'; readonly value: Json }
+export type MetadataObject = TypedMetadata | { readonly kind: 'plain'; readonly value: Json }
 
 /** The properties of a metadata value without its body. */
-export interface MetadataSummary extends MetadataDigest {
+export interface MetadataSummary extends Omit<MetadataDigest, 'refusal' | 'order'> {
   readonly codecName: string | null
   /** Time of the last change, from the value itself; null if it does not contain one. */
   readonly modifiedAt: Instant | null

@@ -27,8 +27,12 @@ export type Decoded<T> =
       readonly value: T
       /** Paths of unknown fields, with array indexes as `[]`. */
       readonly unknownFields: readonly string[]
-      /** SHA-256 (hex) of the canonical form. It does not depend on the order of maps. */
+      /** SHA-256 (hex) of the canonical form. It does not depend on the order of maps, or on unknown fields. */
       readonly digest: string
+      /** Why the known versions of Restate cannot decode the value. */
+      readonly refusal?: DecodeFailure
+      /** The IDs of the nodes or logs in their stored order. */
+      readonly order?: readonly number[]
     }
   | { readonly ok: false; readonly failure: DecodeFailure }
 

@@ -29,18 +29,25 @@ const omitted: ReadonlySet<string> = new Set([
 ])
 
 /**
- * The whole tree, including unknown fields, as a JSON text that is equal for equal contents. Keys and unordered lists are sorted.
+ * The tree as a JSON text that is equal for equal contents. Keys and unordered lists are sorted.
  * Null and empty feature lists are omitted, because some versions of Restate write them instead of leaving out the field.
+ * So are unknown fields, because a node that does not know them drops them from its cache.
  */
-export const canonical = (value: FlexValue): string => new Writer().whole(value)
+export const canonical = (value: FlexValue, knownFields: KnownFields = new Map()): string =>
+  new Writer(knownFields).whole(value)
+
+/** For each map with unknown fields, the known ones. */
+type KnownFields = ReadonlyMap<FlexMap, ReadonlySet<string>>
 
 /** Collects parts and joins them at the end. For a large table, string concatenation would take a third of the time. */
 class Writer {
   private readonly parts: string[] = []
   /** The quoted field names. A large table has few names, but each one occurs a hundred thousand times. */
   private readonly names: Map<string, string>
+  private readonly knownFields: KnownFields
 
-  constructor(names = new Map<string, string>()) {
+  constructor(knownFields: KnownFields, names = new Map<string, string>()) {
+    this.knownFields = knownFields
     this.names = names
   }
 
@@ -57,7 +64,7 @@ class Writer {
 
   private list(list: readonly FlexValue[], isUnordered: boolean): void {
     if (isUnordered) {
-      const items = list.map((item) => new Writer(this.names).whole(item))
+      const items = list.map((item) => new Writer(this.knownFields, this.names).whole(item))
       this.parts.push('[', items.sort().join(','), ']')
       return
     }
@@ -71,9 +78,10 @@ class Writer {
   }
 
   private map(map: FlexMap): void {
+    const known = this.knownFields.get(map)
     let separator = '{'
     for (const [key, value] of inOrder(map)) {
-      if (value === null || omitted.has(key)) continue
+      if (value === null || omitted.has(key) || known?.has(key) === false) continue
       if (key === 'features' && isList(value) && value.length === 0) continue
       this.parts.push(separator, this.name(key))
       this.value(value, unorderedLists.has(key))

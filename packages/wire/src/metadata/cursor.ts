@@ -9,6 +9,7 @@ export type Shaped<T> =
       readonly value: T
       /** The first paths in alphabetical order. */
       readonly unknownFields: readonly string[]
+      readonly notes: Pick<Cursor, 'knownFields' | 'refusal' | 'order'>
     }
   | { readonly ok: false; readonly path: FlexPath; readonly reason: string }
 
@@ -20,7 +21,7 @@ export const shape = <T>(value: FlexValue, read: Read<T>): Shaped<T> => {
   const cursor = new Cursor()
   try {
     const typed = read(value, cursor)
-    return { ok: true, value: typed, unknownFields: [...cursor.unknownFields].toSorted() }
+    return { ok: true, value: typed, unknownFields: [...cursor.unknownFields].toSorted(), notes: cursor }
   } catch (error) {
     if (!(error instanceof Mismatch)) throw error
     return { ok: false, path: [...cursor.path], reason: error.message }
@@ -34,6 +35,12 @@ export class Mismatch extends Error {}
 export class Cursor {
   readonly path: (string | number)[] = []
   readonly unknownFields = new Set<string>()
+  /** For each map with unknown fields, the known ones. */
+  readonly knownFields = new Map<FlexMap, ReadonlySet<string>>()
+  /** The first place that Restate would refuse. It is not a `Mismatch`, because a newer server may accept it. */
+  refusal: { readonly path: FlexPath; readonly reason: string } | undefined
+  /** The keys of the value's `hashMap` in their stored order. */
+  order: readonly number[] | undefined
 
   /** Reads a part of the current value. */
   at<T>(segment: string | number, value: FlexValue, read: Read<T>): T {
@@ -45,6 +52,11 @@ export class Cursor {
 
   forgetUnknown(): void {
     this.unknownFields.clear()
+    this.knownFields.clear()
+  }
+
+  noteRefusal(reason: string): void {
+    this.refusal ??= { path: [...this.path], reason }
   }
 
   noteUnknown(name: string): void {
@@ -88,13 +100,23 @@ export class Fields {
     return value === undefined || value === null ? null : this.cursor.at(name, value, read)
   }
 
+  /** A field that Restate requires, and that the model can do without. */
+  expected<T>(name: string, read: Read<T>): T | null {
+    if (this.map.get(name) == null) this.cursor.noteRefusal(`the field ${name} is missing`)
+    return this.optional(name, read)
+  }
+
   /** Marks fields as known that the model does not need. */
   ignore(...names: readonly string[]): void {
     for (const name of names) this.asked.add(name)
   }
 
   noteUnasked(): void {
-    for (const name of this.map.keys()) if (!this.asked.has(name)) this.cursor.noteUnknown(name)
+    for (const name of this.map.keys()) {
+      if (this.asked.has(name)) continue
+      this.cursor.noteUnknown(name)
+      this.cursor.knownFields.set(this.map, this.asked)
+    }
   }
 }
 
@@ -138,6 +160,15 @@ export const numericMap =
   <T>(key: Read<number>, read: Read<T>): Read<readonly (readonly [number, T])[]> =>
   (value, cursor) =>
     list(pair(key, read))(value, cursor).toSorted(([a], [b]) => a - b)
+
+/** A `numericMap` whose stored order is noted. */
+export const hashMap =
+  <T>(key: Read<number>, read: Read<T>): Read<readonly (readonly [number, T])[]> =>
+  (value, cursor) => {
+    const pairs = list(pair(key, read))(value, cursor)
+    cursor.order = pairs.map(([id]) => id)
+    return pairs.toSorted(([a], [b]) => a - b)
+  }
 
 export const text: Read<string> = (value) => {
   if (typeof value !== 'string') throw new Mismatch(`expected text, found ${describe(value)}`)

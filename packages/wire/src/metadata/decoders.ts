@@ -1,5 +1,6 @@
 import type {
   Decoded,
+  DecodeFailure,
   EpochMetadata,
   Logs,
   NodesConfiguration,
@@ -9,6 +10,7 @@ import type {
 import { canonical } from './canonical.ts'
 import { formatFlexPath, record, shape, type Read } from './cursor.ts'
 import { epochMetadata } from './epoch-metadata.ts'
+import type { FlexPath } from './flex-value.ts'
 import { logs } from './logs.ts'
 import { nodesConfiguration } from './nodes-configuration.ts'
 import { openBilrost, openFlexbuffers, type Open, type OpenedValue } from './open-value.ts'
@@ -77,15 +79,27 @@ export const createDecoders = (options: {
 const decode = <T>(opened: OpenedValue, read: Read<T>, digest: (canonical: string) => string): Decoded<T> => {
   if (!opened.ok) return opened
   const shaped = shape(opened.tree, read)
-  if (!shaped.ok) {
-    const { path, reason } = shaped
-    return {
-      ok: false,
-      failure: { offset: opened.offsetOf(path), path: formatFlexPath(path, 'exact'), reason },
-    }
+  const located = ({
+    path,
+    reason,
+  }: {
+    readonly path: FlexPath
+    readonly reason: string
+  }): DecodeFailure => ({
+    offset: opened.offsetOf(path),
+    path: formatFlexPath(path, 'exact'),
+    reason,
+  })
+  if (!shaped.ok) return { ok: false, failure: located(shaped) }
+  const { knownFields, refusal, order } = shaped.notes
+  return {
+    ok: true,
+    value: shaped.value,
+    unknownFields: shaped.unknownFields,
+    digest: digest(canonical(opened.tree, knownFields)),
+    ...(refusal && { refusal: located(refusal) }),
+    ...(order && { order }),
   }
-  const { value, unknownFields } = shaped
-  return { ok: true, value, unknownFields, digest: digest(canonical(opened.tree)) }
 }
 
 const schemaVersion: Read<SchemaVersion> = (value, cursor) => {

@@ -66,6 +66,7 @@ describe('the digest', () => {
   it.each([
     ['the order of nodes', { ...nodesConfig, nodes: nodesConfig.nodes.toReversed() }],
     ['the order of keys', Object.fromEntries(Object.entries(nodesConfig).toReversed())],
+    ['an unknown field, which nodes drop from their caches', { ...nodesConfig, future: 1 }],
     ['the order of names', { ...nodesConfig, name_lookup: { n2: 2, n1: 1 } }],
     ['null instead of an absent value', { ...nodesConfig, modified_at: null }],
     ['the time of the change, which each metadata server sets itself', { ...nodesConfig, modified_at: 1 }],
@@ -88,7 +89,6 @@ describe('the digest', () => {
     ['another name', { ...nodesConfig, cluster_name: 'd' }],
     ['another fingerprint', { ...nodesConfig, cluster_fingerprint: 18446744073709551614n }],
     ['a feature', { ...nodesConfig, features: ['x'] }],
-    ['an unknown field', { ...nodesConfig, future: 1 }],
     [
       'a generation with swapped numbers',
       { ...nodesConfig, nodes: [[1, { Node: { ...node, current_generation: [2, 1] } }]] },

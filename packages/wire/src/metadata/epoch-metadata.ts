@@ -1,5 +1,6 @@
 import type { EpochMetadata, ReplicaSetConfiguration } from '@restate-preflight/core/model'
 import { entries, list, record, text, type Read } from './cursor.ts'
+import { describe } from './flex-value.ts'
 import { policyJson } from './policy.ts'
 import { generationalNodeId, replicationProperty, u32, u64, unixMillis } from './scalars.ts'
 
@@ -24,15 +25,20 @@ const leader: Read<NonNullable<EpochMetadata['leader']>> = record((fields) => ({
 }))
 
 const replicaSetConfiguration: Read<ReplicaSetConfiguration> = record((fields) => {
-  const context = fields.optional('context', entries(text)) ?? []
+  const context = fields.expected('context', entries(text)) ?? []
   return {
     version: fields.required('version', u32),
-    replication: fields.optional('replication', replicationProperty),
+    replication: fields.expected('replication', replicationText),
     replicaSet: fields.required('replica_set', list(u32)),
-    modifiedAt: fields.optional('modified_at', unixMillis),
+    modifiedAt: fields.expected('modified_at', unixMillis),
     ...(context.length === 0 ? {} : { context: Object.fromEntries(context) }),
   }
 })
+
+const replicationText: typeof replicationProperty = (value, cursor) => {
+  if (typeof value !== 'string') cursor.noteRefusal(`expected text, found ${describe(value)}`)
+  return replicationProperty(value, cursor)
+}
 
 /** The value that servers use for a missing configuration. */
 const overwritten: ReplicaSetConfiguration = {

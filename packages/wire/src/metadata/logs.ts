@@ -1,5 +1,5 @@
 import type { Log, Loglet, LogProvider, Logs, Segment } from '@restate-preflight/core/model'
-import { list, Mismatch, numericMap, pair, record, text, type Cursor, type Read } from './cursor.ts'
+import { list, Mismatch, hashMap, pair, record, text, type Cursor, type Read } from './cursor.ts'
 import { isMap } from './flex-value.ts'
 import { parseJson, toJson } from './json.ts'
 import { generationalNodeId, replicationProperty, u32, u64, uniqueTimestamp } from './scalars.ts'
@@ -8,9 +8,7 @@ import { generationalNodeId, replicationProperty, u32, u64, uniqueTimestamp } fr
 export const logs: Read<Logs> = record((fields) => ({
   version: fields.required('version', u32),
   defaultProvider: fields.optional('config', configuration) ?? { kind: 'unknown', name: 'not recorded' },
-  logs: fields
-    .required('logs', numericMap(u32, chain))
-    .map(([id, segments]): Log => ({ id, chain: segments })),
+  logs: fields.required('logs', hashMap(u32, chain)).map(([id, segments]): Log => ({ id, chain: segments })),
   modifiedAt: fields.optional('modified_at', uniqueTimestamp),
 }))
 

@@ -5,13 +5,13 @@ import type {
   StorageState,
   WorkerState,
 } from '@restate-preflight/core/model'
-import { entries, Mismatch, numericMap, record, text, type Read } from './cursor.ts'
+import { entries, Mismatch, hashMap, record, text, type Read } from './cursor.ts'
 import { isMap } from './flex-value.ts'
 import { generationalNodeId, names, u32, u64, uniqueTimestamp } from './scalars.ts'
 
 /** Metadata key `nodes_config` (`crates/types/src/nodes_config.rs`). */
 export const nodesConfiguration: Read<NodesConfiguration> = record((fields) => {
-  const registered = fields.required('nodes', numericMap(u32, maybeNode))
+  const registered = fields.required('nodes', hashMap(u32, maybeNode))
   return {
     version: fields.required('version', u32),
     clusterName: fields.required('cluster_name', text),

@@ -4,8 +4,9 @@ import {
   type Cluster,
   type MetadataReader,
   type MetadataRead,
+  toRestatectlJson,
 } from '@restate-preflight/cluster'
-import { errorRecord, type ErrorRecord } from '@restate-preflight/core'
+import { errorRecord, type ErrorRecord, PreflightError } from '@restate-preflight/core'
 import type { DecodeFailure, Json } from '@restate-preflight/core/model'
 import { mayHoldSecrets, type MetadataAt, type MetadataSummary } from '@restate-preflight/core/host'
 import { exitCodes, type MetadataGetReport, reportSchemaVersion } from '@restate-preflight/engine'
@@ -79,6 +80,20 @@ export const getReport = ({ reader, read }: GetResult, { key, redact }: GetReque
       }
     }
   }
+}
+
+/**
+ * The whole value for `restatectl metadata put`.
+ * @throws PreflightError RP1007 if JSON cannot represent it.
+ */
+export const documentOf = (key: string, raw: Uint8Array): string => {
+  const json = toRestatectlJson(raw)
+  if (json === null)
+    throw new PreflightError(
+      'RP1007',
+      `${key} contains data that restatectl cannot write. To save it, use -o raw.`,
+    )
+  return `${json}\n`
 }
 
 const dumpedBytes = 256

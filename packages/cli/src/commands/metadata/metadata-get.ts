@@ -1,7 +1,7 @@
 import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
 import { PreflightError } from '@restate-preflight/core'
-import { isCachedKey } from '@restate-preflight/core/helpers'
+import { cachedKeys, isCachedKey } from '@restate-preflight/core/helpers'
 import { mayHoldSecrets, metadataPlaces } from '@restate-preflight/core/host'
 import { PreflightCommand } from '../../running/base-command.ts'
 import { startRun } from '../../running/command-run.ts'
@@ -23,6 +23,10 @@ Exit codes: 0 the key exists and can be decoded, 1 the key does not exist or can
       command: '<%= config.bin %> metadata get partition_table --at cached --node N3',
     },
     {
+      description: 'Save the value in the memory of a node for `restatectl metadata put`',
+      command: '<%= config.bin %> metadata get bifrost_config --at cached -o restatectl=logs.json',
+    },
+    {
       description: 'Save the stored bytes',
       command: '<%= config.bin %> metadata get pp_epoch_0 -o raw=pp_epoch_0.bin',
     },
@@ -40,7 +44,8 @@ Exit codes: 0 the key exists and can be decoded, 1 the key does not exist or can
     output: Flags.string({
       char: 'o',
       ...repeatable,
-      description: 'pretty (default), json, raw or hex; add =FILE to write to a file; may be repeated',
+      description:
+        'pretty (default), json, raw, hex or restatectl; add =FILE to write to a file; may be repeated',
       helpValue: 'FORMAT[=FILE]',
       helpGroup: 'OUTPUT',
     }),
@@ -63,19 +68,19 @@ Exit codes: 0 the key exists and can be decoded, 1 the key does not exist or can
     const { args, flags } = await this.parse(MetadataGet)
     const settings = this.settingsFrom(await this.readConfig(flags), flags)
     const wanted = [...(flags.output ?? []), ...(flags.raw ? ['raw'] : []), ...(flags.hex ? ['hex'] : [])]
-    const outputs = parseOutputs(wanted, ['pretty', 'json', 'raw', 'hex'])
+    const outputs = parseOutputs(wanted, ['pretty', 'json', 'raw', 'hex', 'restatectl'])
     const { at, node } = flags
     const request: GetRequest = { key: args.key, at, node, redact: !flags['no-redact'] }
     validate(
       request,
-      outputs.some(({ format }) => format === 'raw' || format === 'hex'),
+      outputs.map(({ format }) => format),
       flags,
     )
     const intervalMs = intervalOf(flags.interval)
     using run = startRun(flags, settings, { prepared: null })
     const { signal } = run
     const { connect } = await import('../../connect/connection.ts')
-    const { getExitCode, getReport, readOne } = await import('./get.ts')
+    const { documentOf, getExitCode, getReport, readOne } = await import('./get.ts')
     const { json, metadataGetPretty } = await import('@restate-preflight/reporters')
     if (flags.from !== undefined) {
       const { getReportOf } = await import('./in-snapshot.ts')
@@ -110,8 +115,10 @@ Exit codes: 0 the key exists and can be decoded, 1 the key does not exist or can
       const pretty = metadataGetPretty(report, { width, color: color && file === null })
       if (format === 'json') writeOutput(json(report), file)
       else if (format === 'pretty') writeOutput(pretty, file)
-      // There are no bytes to print. The reason is written to stderr, so that it does not end up in a pipe.
-      else if (raw === null) process.stderr.write(pretty)
+      else if (format === 'restatectl' && raw !== null && report.error === null)
+        writeOutput(documentOf(args.key, raw), file)
+      // There is no value to print. The reason is written to stderr, so that it does not end up in a pipe.
+      else if (raw === null || format === 'restatectl') process.stderr.write(pretty)
       else writeOutput(format === 'raw' ? raw : `${dumpLines(raw).join('\n')}\n`, file)
     }
   }
@@ -119,13 +126,20 @@ Exit codes: 0 the key exists and can be decoded, 1 the key does not exist or can
 
 const validate = (
   { key, at, node, redact }: GetRequest,
-  showsBytes: boolean,
+  formats: readonly string[],
   { watch, from }: { readonly watch: boolean; readonly from: string | undefined },
 ): void => {
+  const showsBytes = formats.some((format) => format !== 'pretty' && format !== 'json')
+  if (formats.includes('restatectl') && !isCachedKey(key) && !/^pp_epoch_\d+$/.test(key)) {
+    throw new PreflightError(
+      'RP1007',
+      `The restatectl format is only for ${cachedKeys.join(', ')} and pp_epoch_N. For ${key}, use json or raw.`,
+    )
+  }
   if (from !== undefined && (showsBytes || at !== 'linearizable' || node !== undefined)) {
     throw new PreflightError(
       'RP1007',
-      '--at, --node and the raw and hex formats need a live cluster. Remove them, or remove --from.',
+      '--at, --node and the raw, hex and restatectl formats need a live cluster. Remove them, or remove --from.',
     )
   }
   if (at === 'cached' && !isCachedKey(key)) {
@@ -140,7 +154,7 @@ const validate = (
   if (showsBytes && watch) {
     throw new PreflightError(
       'RP1007',
-      '--watch cannot be combined with the raw and hex formats. Use pretty or json.',
+      '--watch cannot be combined with the raw, hex and restatectl formats. Use pretty or json.',
     )
   }
 }
