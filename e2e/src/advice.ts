@@ -21,8 +21,9 @@ export const followAdvice = async (
     .map(({ command = '' }) => command.replaceAll(/<([A-Z]+)>/g, (all, name: string) => choices[name] ?? all))
     .filter(
       (command) =>
-        /^(RESTATE_\w+=("[^"]*"|\S*) )*restate(ctl)? |^restate-preflight .*--ids| xargs /.test(command) &&
-        !/<[A-Z]+>/.test(command),
+        /^(RESTATE_\w+=("[^"]*"|\S*) )*restate(ctl)? |^restate-preflight .*(--ids|-o restatectl)| xargs /.test(
+          command,
+        ) && !/<[A-Z]+>/.test(command),
     )
     .filter((command) => kills || !command.includes(' invocations kill'))
   for (const command of commands) {

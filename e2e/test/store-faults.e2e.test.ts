@@ -3,6 +3,7 @@ import { type LocalCluster, serveServices, startCluster } from '@restate-preflig
 import { counterIn } from '@restate-preflight/local-cluster/harness'
 import { service } from '@restatedev/restate-sdk'
 import { expect, it } from 'vitest'
+import { followAdvice } from '../src/advice.ts'
 import { etcd, startEtcd } from '../src/etcd.ts'
 import { eventually } from '../src/eventually.ts'
 import { operatorOf } from '../src/operator.ts'
@@ -55,10 +56,15 @@ it.skipIf(etcd.skip)(
 
     await restore()
     expect(await askAndRegister(cluster, 'E', 1)).toEqual([5, 500])
-    expect(stepsText((await find('consistency/cache-not-ahead')).actions)).toContain('restart all nodes')
+    // A repair is withheld while a node has just started.
+    await expect
+      .poll(async () => stepsText((await find('consistency/cache-not-ahead')).actions), eventually)
+      .toContain('metadata put')
+    await followAdvice(await find('consistency/cache-not-ahead'))
     await operatorOf(() => cluster).restart('n1')
     await cluster.waitUntilServing({ settled: false })
-    expect(await askAndRegister(cluster, 'B', 500_000)).toEqual([0, 201])
+    expect((await fetch(`${cluster.node('n1').adminUrl}/services/C`)).status).toBe(200)
+    expect(await askAndRegister(cluster, 'E', 1)).toEqual([0, 201])
   },
 )
 

@@ -119,6 +119,31 @@ describe('a recorder', () => {
     expect(valueOf(collected, facts.earlierSnapshot)?.metadata?.versions).toMatchObject({ bifrost_config: 9 })
   })
 
+  it('keeps the good value of edited metadata until the edit is undone', async () => {
+    await using folder = await temporaryFolder()
+    const settings = { history: folder.file('history.db'), cluster: null, diskCapacityBytes: null }
+    const warnings: (string | undefined)[] = []
+    for (const [run, columnFamily] of ['a', 'b', 'b', 'b', 'a', 'a'].entries()) {
+      const cluster = clusterBuilder()
+        .change(facts.stored, (stored) => stored && { ...stored, digest: columnFamily }, 'partition_table')
+        .change(facts.partitionTable, (table) => ({
+          ...table,
+          partitions: table.partitions.map((one) => ({ ...one, columnFamily })),
+        }))
+      await using recorder = openRecorder(settings, stderr)
+      const { collect } = recorder.comparing(
+        recordedSource(at(`2026-01-05T1${run}:00:00.000Z`, cluster.build())),
+      )
+      const { report, recording } = await result(
+        await collect({ needs: new Set(), signal: new AbortController().signal }),
+      )
+      await recorder.record({ report: { ...report, run: { ...report.run, id: `run-${run}` } }, recording })
+      warnings.push(report.cluster.impact.warning)
+    }
+    const warning = 'Do not restart any node (consistency/metadata-not-edited).'
+    expect(warnings).toEqual([undefined, warning, warning, warning, undefined, undefined])
+  })
+
   it('returns the report and prints one warning if the history cannot be used', async () => {
     const written = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
     await using folder = await temporaryFolder()

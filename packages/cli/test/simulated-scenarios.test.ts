@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { factOf, facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { laterKeys } from '@restate-preflight/core/model'
 import { parseRecording, type Recording } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
@@ -131,6 +131,14 @@ const played = async (name: ScenarioName, real: Recording, confirm: 'off' | 'fin
   return await look(recording)
 }
 
+/** The recordings do not list edits of the metadata, and their scenarios have none. */
+const withoutEdits = (real: Recording): Recording => {
+  const fact = factOf(real, facts.earlierSnapshot)
+  if (fact.status === 'unavailable') return real
+  const cluster = { ...fact, value: { edits: [], ...fact.value } }
+  return { ...real, facts: { ...real.facts, [facts.earlierSnapshot.id]: { cluster } } }
+}
+
 /** Whether rounded figures differ would depend on the number of checks. */
 const exactSummary = (report: Report) => ({ ...summary(report), coverage: report.coverage })
 
@@ -151,7 +159,10 @@ describe('a simulated cluster behaves like the real one', () => {
         looksOnce ? await judge({ ...recording, facts: readAs(real, recording).facts, rereads: [] }) : report,
       ),
     }
-    const expected = { snapshot: comparable(withoutCostly(real)), summary: exactSummary(await judge(real)) }
+    const expected = {
+      snapshot: comparable(withoutCostly(real)),
+      summary: exactSummary(await judge(withoutEdits(real))),
+    }
     const { differs = [] } = likenesses[name]
     const differing = differences(found, expected)
     expect(differing.filter(({ at }) => !differs.some((place) => at.startsWith(place)))).toEqual([])

@@ -31,7 +31,7 @@ export { logServerReadiness } from './cluster/role-readiness.ts'
 export { type SplitPartition, splitPartitions, startsOnOneNode } from './cluster/split-logs.ts'
 export { errorName } from './error/meaning.ts'
 export { isGatewayFailure } from './error/silence.ts'
-export type { DailyCount } from './facts/earlier-run-facts.ts'
+export type { DailyCount, MetadataEdit, TypedMetadata } from './facts/earlier-run-facts.ts'
 export { parseByteSize } from './input/byte-size.ts'
 export { clusterCanBecome } from './lifecycle/cluster-states.ts'
 export { movedNodes } from './lifecycle/moved-nodes.ts'
@@ -46,6 +46,8 @@ export {
   type ValueLimit,
   valueLimitIn,
 } from './metadata/metadata-size-limit.ts'
+export { changeText } from './metadata/diff/change.ts'
+export { changesOfEdit } from './metadata/edits.ts'
 export { cachedKeys, cachedVersion, isCachedKey } from './metadata/places.ts'
 export { defaultOutageLimit } from './calls/judge/limits.ts'
 export { handlerHistory, isUsualPolling } from './outages/history.ts'

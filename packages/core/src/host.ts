@@ -134,6 +134,22 @@ export {
   type MetadataSummary,
   modifiedAtOf,
 } from './metadata/content.ts'
+export {
+  changesOf,
+  changeText,
+  type MetadataChange,
+  namedPropertyText,
+  type Property,
+  propertyText,
+  sideBySide,
+  subjectText,
+} from './metadata/diff/change.ts'
+export { diffEpoch } from './metadata/diff/diff-epoch.ts'
+export { diffLogs } from './metadata/diff/diff-logs.ts'
+export { diffNodes } from './metadata/diff/diff-nodes.ts'
+export { diffPartitions } from './metadata/diff/diff-partitions.ts'
+export { impossibleChanges } from './metadata/diff/impossible-changes.ts'
+export { admitLogServers } from './what-if/kept-out.ts'
 export { type CachedKey, cachedVersionNames, keysOf, wellKnownKeys } from './metadata/places.ts'
 export {
   type MetadataAt,

@@ -5,7 +5,7 @@ export {
   differenceText,
   type DiffReport,
 } from './compare/difference.ts'
-export { changeText, type MetadataChange } from './compare/metadata/change.ts'
+export { changeText, type MetadataChange } from '@restate-preflight/core/host'
 export { diffContent, diffContents, type MetadataContents, nodesInContents } from './compare/metadata/diff.ts'
 export type {
   MetadataDiffReport,
@@ -104,7 +104,7 @@ export type { Waiver, WaiverSet } from './waive/waiver.ts'
 export { unknownNodeText } from './unknown-node.ts'
 export { howOutageEnded } from './report/outages/ending.ts'
 export type { OutageReport } from './report/outages/outage-report.ts'
-export { namedPropertyText } from './compare/metadata/change.ts'
+export { namedPropertyText } from '@restate-preflight/core/host'
 export { comparedFacts, metadataEvents } from './compare/metadata/metadata-events.ts'
 export type { MetadataEvent } from './report/history-report.ts'
 export type { MetadataStoreReport } from './report/overview/index.ts'

@@ -28,6 +28,30 @@ export const envelopeIsWrong = (key: string): Cause => ({
   target: { kind: 'metadata-key', id: key },
 })
 
+/** The nodes have a newer version of the key than the metadata store. */
+export const storeIsBehind = (key: string): Cause => ({
+  check: 'consistency/cache-not-ahead',
+  target: { kind: 'metadata-key', id: key },
+})
+
+/** The key has a change that Restate never makes. */
+export const wasEdited = (key: string): Cause => ({
+  check: 'consistency/metadata-not-edited',
+  target: { kind: 'metadata-key', id: key },
+})
+
+/** The node runs with a later generation than nodes_config has. */
+export const registerIsBehind = (node: string): Cause => ({
+  check: 'consistency/generation-current',
+  target: { kind: 'node', id: node },
+})
+
+/** The leader of the partition has a later epoch than the metadata store. */
+export const epochIsLost = (partition: string): Cause => ({
+  check: 'consistency/leader-matches-epoch',
+  target: { kind: 'partition', id: partition },
+})
+
 /** A log server lacks the location that the replication needs. */
 export const isNotLocated = ({ id }: { readonly id: number }): Cause => ({
   check: 'consistency/log-servers-located',

@@ -1,6 +1,8 @@
 import { facts } from '@restate-preflight/core'
+import { withEarlierSnapshot } from '@restate-preflight/core/host'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { pluginTester } from '@restate-preflight/testkit/vitest'
+import { segment, withChain } from '../test/chains.ts'
 import { registered } from '../test/compared.ts'
 import { spread } from '../test/locations.ts'
 import { epochOfPartition0 } from '../test/processors.ts'
@@ -22,8 +24,23 @@ const pinnedToDeadNode = epochOfPartition0(() => ({ leadershipPolicy: { affinity
 const inTwoZones = spread({ zone: 2 }, ['eu.a', 'eu.a', 'eu.b'])
 const unheard = clusterBuilder().set(facts.gossip, { nodes: [{ id: 3, state: 'dead' }] }, 'N1')
 
+const refusal = { path: '$.current', offset: 9, reason: 'the field context is missing' }
+const damaged = withChain(9, segment(0, 7))
+  .change(facts.stored, (stored) => stored && { ...stored, digest: 'edited', refusal }, 'pp_epoch_0')
+  .change(facts.epoch, (epoch) => epoch && { ...epoch, epoch: '0' }, '0')
+  .change(facts.stored, (stored) => stored && { ...stored, digest: 'edited' }, 'partition_table')
+  .change(facts.partitionTable, (table) => ({
+    ...table,
+    partitions: table.partitions.map((one) => ({ ...one, columnFamily: 'other' })),
+  }))
+  .change(facts.ident, (ident) => ({ ...ident, nodeId: { id: 2, generation: 9 } }), 'N2')
+const edited = withEarlierSnapshot(damaged.build(), withChain(8, segment(0, 1)).build())
+
 pluginTester(plugin, {
-  snapshots: [duringUpgrade, ofVersion17, withoutConnection, pinnedToDeadNode, inTwoZones, unheard].map(
-    (builder) => builder.build(),
-  ),
+  snapshots: [
+    edited,
+    ...[duringUpgrade, ofVersion17, withoutConnection, pinnedToDeadNode, inTwoZones, unheard].map((builder) =>
+      builder.build(),
+    ),
+  ],
 })

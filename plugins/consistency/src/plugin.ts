@@ -2,6 +2,7 @@ import { definePlugin } from '@restate-preflight/core'
 import { adminViewsAgree } from './checks/admin-views-agree/admin-views-agree.ts'
 import { cacheMatchesStore } from './checks/cache-matches-store/cache-matches-store.ts'
 import { cacheNotAhead } from './checks/cache-not-ahead/cache-not-ahead.ts'
+import { chainCoversRecords } from './checks/chain-covers-records/chain-covers-records.ts'
 import { chainOrdered } from './checks/chain-ordered/chain-ordered.ts'
 import { downgradePossible } from './checks/downgrade-possible/downgrade-possible.ts'
 import { envelopeVersionMatchesBody } from './checks/envelope-version-matches-body/envelope-version-matches-body.ts'
@@ -20,6 +21,7 @@ import { logsOpen } from './checks/logs-open/logs-open.ts'
 import { membersMatchNodesConfig } from './checks/members-match-nodes-config/members-match-nodes-config.ts'
 import { membersSpanLocations } from './checks/members-span-locations/members-span-locations.ts'
 import { metadataDecodable } from './checks/metadata-decodable/metadata-decodable.ts'
+import { metadataNotEdited } from './checks/metadata-not-edited/metadata-not-edited.ts'
 import { namesLeadToNodes } from './checks/names-lead-to-nodes/names-lead-to-nodes.ts'
 import { nodesetsSpanLocations } from './checks/nodesets-span-locations/nodesets-span-locations.ts'
 import { nothingFrozen } from './checks/nothing-frozen/nothing-frozen.ts'
@@ -53,6 +55,7 @@ export default definePlugin(
     adminViewsAgree,
     cacheMatchesStore,
     cacheNotAhead,
+    chainCoversRecords,
     chainOrdered,
     downgradePossible,
     envelopeVersionMatchesBody,
@@ -71,6 +74,7 @@ export default definePlugin(
     membersMatchNodesConfig,
     membersSpanLocations,
     metadataDecodable,
+    metadataNotEdited,
     namesLeadToNodes,
     nodesetsSpanLocations,
     nothingFrozen,

@@ -148,6 +148,9 @@ const stdinOf = ({ program, args, inputFile }: Command): Stdin => {
 const usesRestate = ({ program, args }: Command): boolean =>
   program === 'restate' || (program === 'xargs' && args.includes('restate'))
 
+const usesRestatectl = ({ program, args }: Command): boolean =>
+  program === 'restatectl' || (program === 'xargs' && args.includes('restatectl'))
+
 const variablesFor = ({ adminUrl, kubernetes, tokenVariables }: Destination): readonly string[] =>
   adminUrl && !kubernetes ? [...(tokenVariables?.() ?? []), `RESTATE_ADMIN_URL=${shellWord(adminUrl)}`] : []
 
@@ -164,7 +167,7 @@ const completeStage = (given: Command | string, to: Destination, stdin: Stdin): 
   const { program, args } = existing
   const files = redirectionText(command)
   const text = typeof given === 'string' ? [program, ...args].join(' ') : commandText({ program, args })
-  if (to.kubernetes !== undefined && (existing.program === 'restatectl' || usesRestate(existing)))
+  if (to.kubernetes !== undefined && (usesRestatectl(existing) || usesRestate(existing)))
     return `${commandText(inPod(to.kubernetes, to.serving, stdin))} ${text}${files}`
   const variables = usesRestate(existing) ? variablesFor(to) : []
   return [...variables, text, ...flagsFor(existing, to).map(shellWord)].join(' ') + files
@@ -178,7 +181,7 @@ const wordsOf = (text: string): Command => {
 const flagsFor = ({ program, args }: Command, to: Destination): readonly string[] => {
   const { flags, restatectl = {}, kubernetes } = to
   if (program === 'kubectl') return kubernetes === undefined ? [] : missingKubectlFlags(args, kubernetes)
-  if (program === 'restatectl') return restatectlFlags(args, restatectl)
+  if (usesRestatectl({ program, args })) return restatectlFlags(args, restatectl)
   if (program !== 'restate-preflight') return []
   const isUnnamed = (args[0] === 'calls' || args.includes('--ids')) && to.isUnnamed === true
   if (isUnnamed && kubernetes === undefined)

@@ -28,6 +28,7 @@ export const addedAfter = {
   d66bca4f: ['health/pods-run', 'services/operator-ready'],
   '8040610f': ['health/members-sound'],
   '1407f362': ['services/services-kept'],
+  fc05c720: ['consistency/chain-covers-records', 'consistency/metadata-not-edited'],
 } as const
 
 /**

@@ -4,6 +4,7 @@
  */
 const splits: Readonly<Record<string, readonly string[]>> = {
   'consistency/members-match-nodes-config:not-in-nodes-config': ['role-missing'],
+  'health/metadata-path:no-read-anywhere': ['identity-differs'],
   'health/members-sound:slow-disk': ['stalling-disk'],
   'health/calls-answered:ingress-silent': ['port-silent'],
   'services/calls-succeed:new-error': ['returned-error', 'loop-stopped'],

@@ -95,6 +95,8 @@ export interface Finding {
   readonly causedBy: string | null
   /** Set if the profile shows the findings of this check without counting them. */
   readonly advisory?: true
+  /** Set if a node that stops now may not start again, or lose data. Such findings come first. */
+  readonly keepNodesRunning?: true
   /** Set if it announces a failure. From medium severity, `serve` alerts about it even if the gate passes. */
   readonly warnsEarly?: true
   /** Set if it also ends when Restate deletes the calls that show it. */

@@ -12,6 +12,7 @@ import { nodeStateTable } from './node-states.ts'
 import { earlierMetadataOf } from './earlier-metadata.ts'
 import type { NodeState } from './state.ts'
 import { stageReached } from './transition.ts'
+import { editsUntil } from '../metadata/edits.ts'
 import { recentTerms } from '../members/elections.ts'
 import { termReadingOf } from '../members/weakness.ts'
 
@@ -82,8 +83,12 @@ const replacedBy = (
 
 /** Adds an earlier snapshot for comparison. */
 export const withEarlierSnapshot = (snapshot: Snapshot, earlier: Snapshot): Snapshot => {
-  const fact = collectedAt(summaryOf(earlier), earlier.takenAt)
-  return { ...withFacts(snapshot, ofCluster(facts.earlierSnapshot, fact)), previous: lastReadFacts(earlier) }
+  const summary = summaryOf(earlier)
+  const previous = lastReadFacts(earlier)
+  // What the earlier run could not read may be from the cluster that this one has replaced.
+  const lastRead = summary.replaced === undefined ? { ...earlier, facts: previous } : earlier
+  const fact = collectedAt({ ...summary, edits: editsUntil(snapshot, lastRead, summary) }, earlier.takenAt)
+  return { ...withFacts(snapshot, ofCluster(facts.earlierSnapshot, fact)), previous }
 }
 
 /** The facts of a snapshot. Where it has no value, that of the last run that read the fact. */

@@ -5,6 +5,7 @@ import type { RegisteredNode, ReplicationProperty } from '../model/index.ts'
 import { canStoreLogs, isActiveWorker } from '../cluster/quorum.ts'
 import { nodeKey } from '../snapshot/snapshot.ts'
 import { agree, list } from '../words/words.ts'
+import { admitLogServers, admitWorkers, isLeaving } from './kept-out.ts'
 import { segmentAfter } from './next-segment.ts'
 import type { ClusterParts } from './parts-of.ts'
 import { destinationOf } from './snapshots.ts'
@@ -19,9 +20,9 @@ export const remediesFor = (
     case 'no-quorum':
       return addMembers(parts)
     case 'too-few-log-servers':
-      return widenSegments(parts, ids) ?? moreCopies(parts)
+      return widenSegments(parts, ids) ?? moreCopies(parts, [])
     case 'no-replica':
-      return [...shareSnapshots(parts), ...moreCopies(parts)]
+      return [...shareSnapshots(parts), ...moreCopies(parts, admitWorkers(parts, ids))]
     case 'log-on-one-node':
       return [replicateLogs]
     case 'election-frozen':
@@ -44,9 +45,6 @@ const replicateLogs: Action = toAction({
   text: 'Replicate the logs first. For the steps, see:',
   command: preflight('explain', 'provisioning/log-provider-replicated'),
 })
-
-/** Draining is the first step to remove a node. */
-const isLeaving = ({ workerState }: RegisteredNode): boolean => workerState === 'draining'
 
 /** Names the nodes that can join the metadata store, if there are enough. */
 const addMembers = ({ configuration }: ClusterParts): readonly Action[] => {
@@ -117,10 +115,13 @@ const widenSegments = (
 }
 
 /** Two copies, or what is missing if they are configured already. */
-const moreCopies = (parts: ClusterParts): readonly Action[] => {
+const moreCopies = (parts: ClusterParts, forWorkers: readonly Action[]): readonly Action[] => {
   const step = addCopies(parts) ?? spareLogServer(parts)
   if (step !== null) return [step]
   const { configuration, table, logs, nameOf } = parts
+  const staying = configuration.nodes.filter((node) => !isLeaving(node))
+  const admissions = [...forWorkers, ...admitLogServers(staying, nameOf)]
+  if (admissions.length > 0) return admissions
   const configured = [
     ...(logs.defaultProvider.kind === 'replicated' ? [logs.defaultProvider.replication] : []),
     ...(table.replication === null ? [] : [table.replication]),
@@ -131,24 +132,7 @@ const moreCopies = (parts: ClusterParts): readonly Action[] => {
         text: 'Run nodes in more zones or regions than the replication requires, so that the others have all copies.',
       },
     ]
-  const readOnly = configuration.nodes
-    .filter(
-      (node) => node.roles.includes('log-server') && node.storageState === 'read-only' && !isLeaving(node),
-    )
-    .map(({ id }) => nodeKey(id))
-  const storeAgain = toAction({
-    text: `Let ${list(readOnly.map(nameOf))} store new log segments again:`,
-    command: restatectl(
-      'nodes',
-      'set-storage-state',
-      '--node',
-      readOnly.join(','),
-      '--storage-state',
-      'read-write',
-    ),
-  })
   return [
-    ...(readOnly.length === 0 ? [] : [storeAgain]),
     {
       text: 'Enough copies are configured. Run at least three nodes with the roles `log-server` and `worker`, so that another node can replace each one.',
     },

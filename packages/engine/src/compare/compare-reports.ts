@@ -1,5 +1,5 @@
 import type { Finding, NameOf } from '@restate-preflight/core'
-import { changesOf, sideBySide, type Property } from './metadata/change.ts'
+import { changesOf, sideBySide, type Property } from '@restate-preflight/core/host'
 import type { CheckReport, NodeReport, Report } from '../report/report.ts'
 import type { Difference, DifferenceArea } from './difference.ts'
 

@@ -1,5 +1,5 @@
 import type { ReportSchemaVersion } from '../report/report.ts'
-import { propertyText } from './metadata/change.ts'
+import { propertyText } from '@restate-preflight/core/host'
 import type { NameOf } from '@restate-preflight/core'
 import type { Instant } from '@restate-preflight/core/model'
 

@@ -57,6 +57,7 @@ import {
 } from './report.ts'
 import { withClues } from './unusual/with-clues.ts'
 import { withGrades } from './plugin-grades.ts'
+import { withRestartWarning } from './safe-restarts.ts'
 import { withPods } from './pods.ts'
 
 /** The input of a report. */
@@ -146,7 +147,7 @@ export const buildReport = (input: ReportInput): Report => {
     },
     scope: scopeOf(examined),
     evidence: partitions,
-    cluster: seen,
+    cluster: withRestartWarning(seen, findings, judged, examined),
     verdict,
     grade: { ...gradeMarkOf(graded), wouldBe: null },
     coverage,

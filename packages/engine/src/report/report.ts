@@ -152,6 +152,8 @@ export interface Impact {
   readonly problem: string | null
   /** The impact on callers, in sentences. */
   readonly effect: string
+  /** Set while a finding forbids restarts. `effect` starts with this sentence. */
+  readonly warning?: string
   /**
    * Number of partitions that do not execute calls because they have no leader that makes progress, their log cannot be written to, or
    * they answer through no ingress.

@@ -53,6 +53,10 @@ export const describeMetadata = (backend: TestBackend) =>
           '1',
         ),
       ],
+      [
+        'log 0: log removed',
+        shop().change(facts.logs, (own) => ({ ...own, version: own.version + 1, logs: own.logs.slice(1) })),
+      ],
       ['n4 (N4): node added', shop(4)],
       ['removed: n3 (N3:1)', shop(2)],
       [', worker → admin', withN3({ roles: ['admin'] })],

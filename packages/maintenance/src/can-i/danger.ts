@@ -61,18 +61,23 @@ export const guarding = (
   )
   if (next.kind === 'read') return next
   const danger = dangerIn(next.result.checks, snapshot)
-  const doubt = danger === null ? doubtIn(next.result.checks, { snapshot, lifecycle }) : null
+  const doubt = doubtIn(next.result.checks, { snapshot, lifecycle })
   return done({ snapshot, lifecycle, danger, doubt })
 }
 
 const dangerIn = (checks: readonly JudgedCheck[], snapshot: Snapshot): Judged | null => {
   const found = findingsOf(checks, snapshot)
     .graded.map(({ finding }) => finding)
-    .filter(({ confirmation }) => confirmation !== 'transient')
+    .filter(({ keepNodesRunning }) => keepNodesRunning)
     .toSorted((a, b) => Number(isUncertain(a)) - Number(isUncertain(b)) || compareFindings(a, b))
   const worst = found.find(({ causedBy }) => causedBy === null) ?? found[0]
   if (worst === undefined) return null
   const { summary, actions, targets } = worst
+  const consequences = [
+    ...new Set(
+      [worst, ...found.filter(({ causedBy }) => causedBy === null)].map(({ check }) => `check:${check}`),
+    ),
+  ]
   const caution = cautionFor(snapshot, worst)
   if (caution !== null)
     return {
@@ -80,6 +85,7 @@ const dangerIn = (checks: readonly JudgedCheck[], snapshot: Snapshot): Judged | 
       answer: 'not-now',
       because: `${caution.because}, and this finding may forbid every stop: ${summary}`,
       nextSteps: [toAction(caution.instead)],
+      consequences,
     }
   return {
     ...noDetails,
@@ -87,6 +93,7 @@ const dangerIn = (checks: readonly JudgedCheck[], snapshot: Snapshot): Judged | 
     because: `a node that stops now may not start again: ${summary}`,
     blockers: [{ subsystem: 'metadata', reason: summary, count: targets.length, examples: [] }],
     nextSteps: actions,
+    consequences,
   }
 }
 

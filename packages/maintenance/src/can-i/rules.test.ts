@@ -101,6 +101,12 @@ const logServerCutOff = (committed = 46): ClusterBuilder =>
 const leaderStuck = (): ClusterBuilder =>
   withReplicas(0, () => ({ targetTailLsn: '9999' }), clusterBuilder({ partitions: 1 }))
 
+const disabled = (): ClusterBuilder =>
+  clusterBuilder().change(facts.nodesConfiguration, (configuration) => ({
+    ...configuration,
+    nodes: configuration.nodes.map((node) => ({ ...node, storageState: 'disabled' as const })),
+  }))
+
 /** N4 has no role that stores anything. */
 const withSpare = (): ClusterBuilder =>
   clusterBuilder().change(facts.nodesConfiguration, (configuration) => ({
@@ -176,6 +182,7 @@ const table: readonly Row[] = [
     beforeUpgrade({ largest: 9e6 }),
     { ...pause(1), step: 'upgrade', to: '1.8.1' },
   ],
+  ['node-would-exit', 'no', disabled(), pause(1)],
   ['no-node-left', 'no', clusterBuilder(), remove(1, 2, 3)],
   ['too-few-nodes-left', 'no', clusterBuilder(), remove(1, 2)],
   ['metadata-writes-refused', 'no', writing(9, 7), stop(1), after(writing(9, 3), 6_000)],

@@ -110,6 +110,7 @@ export const rules: readonly NodeRule<NodeSituation>[] = [
     { name: 'version-unsupported', judge: versionUnsupported },
     { name: 'version-unknown', judge: versionUnknown },
     { name: 'migration-too-long', judge: migrationTooLong },
+    { name: 'node-would-exit', judge: stopping.nodeWouldExit },
     { name: 'no-node-left', judge: removal.noNodeLeft },
     { name: 'too-few-nodes-left', judge: removal.tooFewNodesLeft },
     { name: 'metadata-writes-refused', judge: writesRefused },

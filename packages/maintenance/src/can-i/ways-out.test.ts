@@ -56,11 +56,7 @@ describe('the way out if a node cannot stop', () => {
       }))
     expect(askToStop(readOnly, 1)).toMatchObject({
       answer: 'no',
-      nextSteps: [
-        { command: 'restatectl nodes set-storage-state --node N3 --storage-state read-write' },
-        { text: expect.stringContaining('Enough copies are configured.') },
-        { text: expect.stringContaining('Restate creates the missing copies') },
-      ],
+      nextSteps: [{ command: 'restatectl nodes set-storage-state --node N3 --storage-state read-write' }],
     })
   })
 

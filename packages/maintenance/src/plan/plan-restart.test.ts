@@ -47,9 +47,29 @@ it('does not show how to restart the nodes while they may not start again', asyn
   })
   const checks = [{ check, required: true, options: {} }]
   await expect(planOf(clusterBuilder(), { checks })).resolves.toMatchObject({
-    notes: ['The first node has to wait: a node that stops now may not start again: A value is damaged.'],
-    nextSteps: [{ text: 'Repair it.' }],
+    exitCode: 5,
+    stoppedBy: 'a node that stops now may not start again: A value is damaged',
+    nextSteps: [{ text: 'Repair it.' }, { text: 'To go ahead anyway, add --accept check:test/guard' }],
   })
+  await expect(planOf(clusterBuilder(), { checks, accepted: ['check:test/guard'] })).resolves.toMatchObject({
+    exitCode: 0,
+    stoppedBy: null,
+  })
+})
+
+it.each([1, 2, 3])('refuses to begin if the disabled log server N%i would exit', async (id) => {
+  const cluster = clusterBuilder().change(facts.nodesConfiguration, (configuration) => ({
+    ...configuration,
+    nodes: configuration.nodes.map((node) =>
+      node.id === id ? { ...node, storageState: 'disabled' as const } : node,
+    ),
+  }))
+  const { exitCode, nextSteps } = await planOf(cluster)
+  expect([exitCode, nextSteps[0]?.command]).toEqual([
+    5,
+    `restatectl nodes set-storage-state --node N${id} --storage-state read-write --force`,
+  ])
+  await expect(planOf(cluster, { accepted: ['storage-state'] })).resolves.toMatchObject({ exitCode: 0 })
 })
 
 it('suggests kubectl instead of ssh in Kubernetes', async () => {

@@ -5,6 +5,8 @@ import { type Asked, askCluster, type AskInput } from '../can-i/ask.ts'
 import type { PlanReport } from './plan-report.ts'
 import { customCheckRefuses, judgeNodeStep } from '../can-i/custom-checks.ts'
 import { type Judged, type Question, stepToAccept } from '../can-i/question.ts'
+import type { Modelled } from '../can-i/situation.ts'
+import { nodeWouldExit } from '../can-i/stopping.ts'
 import { type PlannedNode, planQuestion, restartOrder } from './rolling-plan.ts'
 import { migrationTooLong } from '../upgrade/migration.ts'
 import { changeNotes, upgradeNotes } from '../upgrade/notes.ts'
@@ -48,8 +50,13 @@ const buildPlanReport = (asked: Asked, { tool, checks }: PlanInput): PlanReport 
   }
   if ('unread' in situation)
     return { ...base, stoppedBy: because, nextSteps, exitCode: exitCodes.inconclusive }
+  const isForbidden = asked.rule === 'node-may-not-start-again'
   const refusal =
-    versionUnsupported(situation) ?? migrationTooLong(situation) ?? forbiddenNode(checks, situation)
+    (isForbidden && answer === 'no' ? danger : null) ??
+    exitingNode(situation) ??
+    versionUnsupported(situation) ??
+    migrationTooLong(situation) ??
+    forbiddenNode(checks, situation)
   if (refusal !== null)
     return {
       ...base,
@@ -66,9 +73,17 @@ const buildPlanReport = (asked: Asked, { tool, checks }: PlanInput): PlanReport 
     nodes,
     stoppedBy: null,
     notes: [...notes, ...(answer === 'yes' ? [] : [`The first node has to wait: ${because}.`])],
-    nextSteps: [...nextSteps, ...(danger === null ? waysToRun(question, snapshot) : [])],
+    nextSteps: [...nextSteps, ...(isForbidden ? [] : waysToRun(question, snapshot))],
     exitCode: exitCodes.passed,
   }
+}
+
+/** Also a later node, which would stop the plan halfway. */
+const exitingNode = (situation: Modelled): Judged | null => {
+  const { snapshot, question } = situation
+  const nodes = new Set(nodesLeft(snapshot, question.to).map(({ plainId }) => plainId))
+  const refusal = nodeWouldExit({ ...situation, question: { ...question, nodes } })
+  return refusal?.consequences?.every((one) => question.accepted?.includes(one)) === true ? null : refusal
 }
 
 /** A custom check that forbids a later node would stop the plan halfway. */

@@ -35,7 +35,9 @@ export const statusPretty = (original: StatusReport, options: ReporterOptions = 
   )
     return ''
   const unharmed =
-    lifecycle.state === 'serving' ? 'The nodes are serving, but a check would fail.' : impact.effect
+    lifecycle.state === 'serving'
+      ? (impact.warning ?? 'The nodes are serving, but a check would fail.')
+      : impact.effect
   const effect = impact.problem === null ? unharmed : `${capitalized(impact.problem)}. ${impact.effect}`
   return joinBlocks([
     headerLines(

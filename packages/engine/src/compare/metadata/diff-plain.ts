@@ -1,5 +1,5 @@
 import type { Json } from '@restate-preflight/core/model'
-import { changesOf, type MetadataChange, type Property } from './change.ts'
+import { changesOf, type MetadataChange, type Property } from '@restate-preflight/core/host'
 
 /** Values can have any number of leaves. For more differences, compare the values directly. */
 const maxChanges = 200

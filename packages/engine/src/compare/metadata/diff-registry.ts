@@ -1,7 +1,7 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { isRecord } from '@restate-preflight/core/helpers'
 import type { Deployment, Service } from '@restate-preflight/core/model'
-import { type Property, sideBySide } from './change.ts'
+import { type Property, sideBySide } from '@restate-preflight/core/host'
 
 /** A changed property, with the deployment, service or handler that has it. */
 export type RegistryChange = readonly [subject: string, property: Property]

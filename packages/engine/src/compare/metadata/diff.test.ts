@@ -8,8 +8,13 @@ import type {
   PartitionTable,
   Segment,
 } from '@restate-preflight/core/model'
-import { bodyVersionOf, type MetadataContent, type MetadataObject } from '@restate-preflight/core/host'
-import { changeText, type MetadataChange } from './change.ts'
+import {
+  bodyVersionOf,
+  type MetadataContent,
+  type MetadataObject,
+  changeText,
+  type MetadataChange,
+} from '@restate-preflight/core/host'
 import { diffContent, diffContents, diffObjects } from './diff.ts'
 
 const node = (id: number): NodesConfiguration['nodes'][number] => ({

@@ -1,11 +1,16 @@
 import { type NameOf, nodeKey } from '@restate-preflight/core'
 import { epochKey } from '@restate-preflight/core/model'
-import type { MetadataContent, MetadataNode, MetadataObject } from '@restate-preflight/core/host'
-import { changesOf, type MetadataChange } from './change.ts'
-import { diffEpoch } from './diff-epoch.ts'
-import { diffLogs } from './diff-logs.ts'
-import { diffNodes } from './diff-nodes.ts'
-import { diffPartitions } from './diff-partitions.ts'
+import {
+  type MetadataContent,
+  type MetadataNode,
+  type MetadataObject,
+  changesOf,
+  type MetadataChange,
+  diffEpoch,
+  diffLogs,
+  diffNodes,
+  diffPartitions,
+} from '@restate-preflight/core/host'
 import { diffPlain } from './diff-plain.ts'
 
 /** The metadata of one source by key; null for a key that does not exist. Keys that were not read are missing. */

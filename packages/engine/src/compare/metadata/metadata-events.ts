@@ -1,9 +1,14 @@
 import { facts, nodeNames, type Snapshot, valueOf } from '@restate-preflight/core'
 import { isMetadataMember } from '@restate-preflight/core/model'
 import type { MetadataEvent } from '../../report/history-report.ts'
-import { type MetadataChange, type Property, subjectText } from './change.ts'
+import {
+  impossibleChanges,
+  type MetadataChange,
+  type Property,
+  subjectText,
+} from '@restate-preflight/core/host'
 import { diffRegistry } from './diff-registry.ts'
-import { diffContents } from './diff.ts'
+import { diffContents, type MetadataContents } from './diff.ts'
 import { contentsOfSnapshot } from './snapshot-contents.ts'
 
 /** What has changed in the metadata between two runs. */
@@ -42,6 +47,9 @@ export const metadataEvents = (before: Snapshot, after: Snapshot): MetadataEvent
     after: later,
   })
   const changes = diffContents(from, to, nameOf).filter(({ subject }) => subject.kind !== 'metadata-key')
+  const edited = new Set(editsBetween(from, to).map(identityOf))
+  const isRoutine = (change: MetadataChange): boolean =>
+    isOfRestate(change) && !edited.has(identityOf(change))
   const [oldVoters, voters] = [old, now].map((one) =>
     one?.nodes
       .filter(isMetadataMember)
@@ -62,8 +70,20 @@ export const metadataEvents = (before: Snapshot, after: Snapshot): MetadataEvent
   }
 }
 
+/** A lower version can come from the cache of a node while the store does not answer. */
+const editsBetween = (from: MetadataContents, to: MetadataContents): readonly MetadataChange[] =>
+  [...to].flatMap(([key, after]) => {
+    const before = from.get(key)
+    if (before?.object == null || after?.object == null) return []
+    return (after.bodyVersion ?? 0) > (before.bodyVersion ?? 0)
+      ? impossibleChanges(key, before.object, after.object)
+      : []
+  })
+
+const identityOf = ({ key, subject, what }: MetadataChange): string => `${key} ${subject.id} ${what}`
+
 /** Restarts, versions and voters have events of their own. Operators only set the policies of a partition. */
-const isRoutine = ({ subject, what }: MetadataChange): boolean =>
+const isOfRestate = ({ subject, what }: MetadataChange): boolean =>
   subject.kind === 'log' ||
   (subject.kind === 'partition' && !['leadership policy', 'placement policy'].includes(what)) ||
   ['generation', 'registered by version', 'metadata server state'].includes(what)

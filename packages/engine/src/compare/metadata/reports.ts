@@ -1,8 +1,12 @@
 import type { ReportSchemaVersion } from '../../report/report.ts'
 import type { ErrorRecord } from '@restate-preflight/core'
 import type { Instant, Json } from '@restate-preflight/core/model'
-import type { MetadataNode, MetadataReading, MetadataSummary } from '@restate-preflight/core/host'
-import type { MetadataChange } from './change.ts'
+import type {
+  MetadataNode,
+  MetadataReading,
+  MetadataSummary,
+  MetadataChange,
+} from '@restate-preflight/core/host'
 import type { VersionRow } from './versions.ts'
 
 /** The output of `metadata get`. */

@@ -48,8 +48,22 @@ const recheckForLeaders = (confirming: Confirming, { mode }: ConfirmPolicy): num
 const recheckForFindings = (confirming: Confirming, policy: ConfirmPolicy): number | null => {
   if (policy.mode === 'off') return null
   const isDecided = failingIn(confirming, policy).some(({ state }) => state !== 'pending')
-  if (policy.mode === 'findings' && isDecided) return null
+  if (policy.mode === 'findings' && isDecided && !isDangerOpen(confirming)) return null
   return timesLeft(confirming).find((afterMs) => dueAt(confirming, afterMs).length > 0) ?? null
+}
+
+/** Whether a finding may forbid restarts, and none does for certain with advice of its own. A repair is only printed once it is confirmed. */
+const isDangerOpen = (confirming: Confirming): boolean => {
+  const dangers = standingIn(confirming).filter(({ draft }) => draft.texts.keepNodesRunning)
+  const open = new Set(
+    dangers.filter(({ state }) => state === 'pending').map(({ planned }) => planned.check.id),
+  )
+  return (
+    open.size > 0 &&
+    dangers.every(
+      ({ state, draft }) => state === 'pending' || draft.follows.some(({ check }) => open.has(check)),
+    )
+  )
 }
 
 /** When to re-check once although the gate has failed; null after another re-check, or if a silent node would make it slow. */

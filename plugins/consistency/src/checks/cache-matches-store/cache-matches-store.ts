@@ -3,6 +3,7 @@ import { cachedKeys, cachedVersion } from '@restate-preflight/core/helpers'
 import type { DecodeFailure } from '@restate-preflight/core/model'
 import { ifAllAreDown } from '../../causes.ts'
 import { isRegistered, notRegistered } from '../../registered.ts'
+import { agreedVersion, checkAgain, keepRunning, writeBack } from '../../repairs.ts'
 import { undecoded } from '../../undecoded.ts'
 
 export const cacheMatchesStore = defineCheck({
@@ -39,7 +40,7 @@ export const cacheMatchesStore = defineCheck({
       impact:
         'The nodes keep working with the old value. A node that restarts cannot load its metadata and does not start.',
       fix: [
-        { text: 'Do not restart any node.', dangerous: true },
+        keepRunning,
         {
           text: 'Check the logs of the nodes for the reason. To show the stored value:',
           tasks: ['read-log'],
@@ -75,7 +76,10 @@ export const cacheMatchesStore = defineCheck({
       const targets: readonly Target[] = [target, { kind: 'metadata-key', id: key }]
       if (isRefused) {
         const data = { key, cached, stored, verdict: verdictOn(failure) }
-        report('value-refused', data, { targets, severity: 'critical' })
+        // restatectl only replaces a value that it can read. After several refused writes, the cached value is not the last good one for certain.
+        const canWriteBack = failure === null && agreedVersion(key, nodes, available('ident')) === stored - 1
+        const fix = [keepRunning, ...writeBack(key, cached, stored), checkAgain]
+        report('value-refused', data, { targets, severity: 'critical', ...(canWriteBack && { fix }) })
       } else {
         const follows = ifAllAreDown(lifecycle, [target.id])
         report('cache-lags', { node: target.id, key, cached, stored }, { targets, follows })

@@ -1,5 +1,11 @@
 import { facts } from '@restate-preflight/core'
-import { addressOf, cachedAt, clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import {
+  addressOf,
+  cachedAt,
+  clusterBuilder,
+  withExternalMetadata,
+  unprovisionedBuilder,
+} from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
 import { expect, it } from 'vitest'
 import { deployed, storedAt } from '../../../test/deployed.ts'
@@ -102,10 +108,26 @@ it('confirms a cache that is ahead for each key separately', () => {
   expect(values).toEqual([{ unchanged: ['nodes_config'] }, { unchanged: ['partition_table'] }])
 })
 
-it('advises a restart only if the store has lost nothing but the registry', () => {
+it('writes a value back only if all nodes have answered with the same version', () => {
+  const advice = (cluster: ReturnType<typeof storeAt>, N2 = 9) =>
+    JSON.stringify(findingsIn(cacheNotAhead, deployed(cluster, storedAt(3), { N1: 9, N2, N3: 9 }).build()))
+  expect(advice(clusterBuilder())).toContain('restatectl=schema_registry.v9.json')
+  expect(advice(clusterBuilder(), 8)).not.toContain('restatectl=')
+  expect(
+    JSON.stringify(
+      findingsIn(cacheNotAhead, deployed(clusterBuilder().down('N3'), storedAt(3), { N1: 9, N2: 9 }).build()),
+    ),
+  ).not.toContain('restatectl=')
+})
+
+it('writes nodes_config back only to an external store, because metadata servers would crash', () => {
   const advice = (cluster: ReturnType<typeof storeAt>) =>
-    JSON.stringify(findingsIn(cacheNotAhead, deployed(cluster, storedAt(3), { N1: 9 }).build()))
-  expect(advice(clusterBuilder({ nodes: 2 }))).toContain('restart all nodes')
-  expect(advice(storeAt(null))).not.toContain('restart all nodes')
-  expect(advice(clusterBuilder().down('N3'))).not.toContain('restart all nodes')
+    JSON.stringify(
+      findingsIn(
+        cacheNotAhead,
+        cluster.change(facts.storedAfter, (after) => ({ ...after, nodes_config: null })).build(),
+      ),
+    )
+  expect(advice(clusterBuilder())).not.toContain('restatectl=')
+  expect(advice(withExternalMetadata(clusterBuilder()))).toContain('restatectl=nodes_config')
 })

@@ -1,7 +1,8 @@
 import { defineCheck, facts, hasExternalMetadataStore, restatectl } from '@restate-preflight/core'
-import { cachedKeys, cachedVersion, restate } from '@restate-preflight/core/helpers'
+import { cachedKeys, cachedVersion } from '@restate-preflight/core/helpers'
 import { envelopeIsWrong } from '../../causes.ts'
 import { isRegistered, notRegistered } from '../../registered.ts'
+import { agreedVersion, checkAgain, writeBack } from '../../repairs.ts'
 
 const keepRunning = {
   text: 'Do not restart any node, and do not provision anything.',
@@ -12,19 +13,7 @@ const showValue = {
   command: restatectl('metadata', 'get', '--key', '{key}'),
 } as const
 const findCause = 'Find out whether the metadata store was restored from a backup, overwritten or replaced.'
-
-/** Unlike logs and partitions, deployments can be created again. */
-const registerAgain = [
-  {
-    text: 'Only the registry has lost changes. Before any node restarts, note the deployments, and the settings and subscriptions that were changed recently:',
-    command: restate('deployments', 'list', '--extra'),
-  },
-  'Let the open calls of recent deployments end. A lost deployment gets a new ID, so its calls cannot continue on their own.',
-  {
-    text: 'Then restart all nodes, and register the missing deployments again, the oldest first. `can-i` and the guard refuse this restart, so override the guard.',
-    dangerous: true,
-  },
-] as const
+const isRightStore = `${findCause} If the nodes use the wrong store, correct that instead of writing to it.`
 
 export const cacheNotAhead = defineCheck({
   id: 'consistency/cache-not-ahead',
@@ -51,6 +40,7 @@ export const cacheNotAhead = defineCheck({
         keepRunning,
         { text: `${findCause} To show its members:`, command: restatectl('metadata-server', 'list-servers') },
         showValue,
+        'Ask the Restate team for help. Do not write a deleted nodes_config back, because that crashes the metadata servers.',
       ],
     },
   },
@@ -66,28 +56,29 @@ export const cacheNotAhead = defineCheck({
     })
     if (ahead.length === 0) return
     const idents = available('idents')
-    const isOnlyRegistry =
-      nodes.every(({ key }) => idents.has(key)) &&
-      cachedKeys.every(
-        (key) =>
-          key === 'schema_registry' ||
-          idents.values().every((one) => cachedVersion(one, key) <= (after[key] ?? 0)),
-      )
-    const isExternal = available('register').values().some(hasExternalMetadataStore)
-    for (const { key, cached, stored } of ahead) {
-      // If the stored value is as new as the cache, only the version of its entry is wrong.
+    // If the stored value is as new as the cache, only the version of its entry is wrong.
+    const isEntryWrong = (key: string, cached: number): boolean => {
       const held = available('stored').get(key)
-      const isEntryWrong =
-        held?.bodyVersion != null && held.version !== held.bodyVersion && held.bodyVersion >= cached
+      return held?.bodyVersion != null && held.version !== held.bodyVersion && held.bodyVersion >= cached
+    }
+    const isExternal = available('register').values().some(hasExternalMetadataStore)
+    // Metadata servers crash if nodes_config gets a lower version than they have seen (`kv_memory_storage.rs`), and a repair starts low.
+    const writable = ahead.filter(({ key }) => isExternal || key !== 'nodes_config')
+    const repair = writable.flatMap(({ key, cached, stored }) =>
+      agreedVersion(key, nodes, idents) === null || isEntryWrong(key, cached)
+        ? []
+        : writeBack(key, cached, stored ?? 0),
+    )
+    for (const { key, cached, stored } of ahead) {
       report(
         'cache-ahead',
         { node: target.id, key, cached, stored: stored ?? 'none' },
         {
           targets: [target, { kind: 'metadata-key', id: key }],
           magnitude: cached - (stored ?? 0),
-          follows: isEntryWrong ? [envelopeIsWrong(key)] : [],
+          follows: isEntryWrong(key, cached) ? [envelopeIsWrong(key)] : [],
           ...(isExternal && { fix: [keepRunning, findCause, showValue] }),
-          ...(isOnlyRegistry && !isEntryWrong && { fix: [findCause, ...registerAgain] }),
+          ...(repair.length > 0 && { fix: [keepRunning, isRightStore, ...repair, checkAgain] }),
         },
       )
     }

@@ -44,7 +44,14 @@ checkTester(generationCurrent, {
     {
       name: 'a nodes_config that is behind the process',
       snapshot: registeredGeneration(0),
-      findings: [{ message: 'register-behind', targets: ['N2'], data: { own: 'N2:1', registered: 'N2:0' } }],
+      findings: [
+        {
+          message: 'register-behind',
+          severity: 'critical',
+          targets: ['N2'],
+          data: { own: 'N2:1', registered: 'N2:0' },
+        },
+      ],
     },
   ],
   unknown: [

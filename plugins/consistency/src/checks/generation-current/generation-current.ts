@@ -1,5 +1,7 @@
-import { defineCheck, facts, preflight, restatectl } from '@restate-preflight/core'
-import { formatNodeId } from '@restate-preflight/core/model'
+import { defineCheck, facts, nodeKey, restatectl } from '@restate-preflight/core'
+import { formatNodeId, type Ident, type NodesConfiguration } from '@restate-preflight/core/model'
+import { storeIsBehind } from '../../causes.ts'
+import { checkAgain, keepRunning, type PatchOperation, patchStep } from '../../repairs.ts'
 import { isRegistered, notRegistered } from '../../registered.ts'
 
 export const generationCurrent = defineCheck({
@@ -7,7 +9,13 @@ export const generationCurrent = defineCheck({
   should: 'every node runs with the generation that nodes_config has',
   tags: ['lifecycle'],
   per: 'node',
-  facts: { ident: facts.ident, register: facts.nodesConfiguration },
+  facts: {
+    ident: facts.ident,
+    register: facts.nodesConfiguration,
+    idents: facts.ident,
+    stored: facts.stored,
+  },
+  absence: { spared: ['idents', 'stored'] },
   settleMs: 6_000,
   messages: {
     superseded: {
@@ -24,25 +32,22 @@ export const generationCurrent = defineCheck({
       ],
     },
     'register-behind': {
+      keepNodesRunning: true,
+      unsettles: true,
       summary: 'nodes_config has an old entry for {node}',
       details: 'Running: {own}. In nodes_config: {registered}.',
       impact:
-        'Other nodes may reject requests from {node}. Either the metadata store has lost the last registration, or nodes_config was read from an old cache.',
+        'The metadata store has lost the last registration of {node}, so calls can hang. After a restart, a node gets a generation that it has had before, which can break its replicas permanently.',
       fix: [
+        keepRunning,
         {
-          text: 'Check whether the metadata store has lost changes:',
-          command: preflight('check', 'consistency/cache-not-ahead'),
-        },
-        {
-          text: 'If it has not, restart {node} to register again. To compare the generations:',
-          tasks: ['restart'],
-          on: '{node}',
-          command: restatectl('nodes', 'list'),
+          text: 'Set `current_generation` in nodes_config to the generation that runs. To show the stored value:',
+          command: restatectl('metadata', 'get', '--key', 'nodes_config'),
         },
       ],
     },
   },
-  run({ target, nodes, facts, report, notApplicable }) {
+  run({ target, nodes, facts, available, report, unknown, notApplicable }) {
     if (!isRegistered(nodes, target)) return notApplicable(notRegistered)
     const own = facts.ident.nodeId
     if (own === null) return notApplicable('it has not joined yet')
@@ -51,8 +56,36 @@ export const generationCurrent = defineCheck({
     const { currentGeneration } = registered
     if (own.generation === currentGeneration.generation) return
     const data = { node: target.id, own: formatNodeId(own), registered: formatNodeId(currentGeneration) }
-    if (own.generation > currentGeneration.generation) return report('register-behind', data)
-    const address = nodes.find(({ key }) => key === target.id)?.address ?? registered.address
-    report('superseded', { ...data, address }, { severity: 'high' })
+    if (own.generation < currentGeneration.generation) {
+      const address = nodes.find(({ key }) => key === target.id)?.address ?? registered.address
+      return report('superseded', { ...data, address }, { severity: 'high' })
+    }
+    const { version } = facts.register
+    const stored = available('stored').get('nodes_config')
+    // Otherwise, nodes_config is from the cache of a node, which may be old.
+    if (stored?.bodyVersion == null) return unknown('nodes_config could not be read from the metadata store')
+    const patch = runningGenerations(facts.register, stored.order ?? [], available('idents'))
+    const repair = patchStep('Register the generations that run.', 'nodes_config', version, patch)
+    report('register-behind', data, {
+      severity: 'critical',
+      follows: [storeIsBehind('nodes_config')],
+      ...(patch.length > 0 && { fix: [keepRunning, repair, checkAgain] }),
+    })
   },
 })
+
+/** One patch for all nodes, because each write changes the version that the next one would have to name. */
+const runningGenerations = (
+  { nodes }: NodesConfiguration,
+  order: readonly number[],
+  idents: ReadonlyMap<string, Ident>,
+): readonly PatchOperation[] =>
+  nodes.flatMap(({ id, currentGeneration }) => {
+    const generation = idents.get(nodeKey(id))?.nodeId?.generation ?? 0
+    if (generation <= currentGeneration.generation || !order.includes(id)) return []
+    return {
+      op: 'add',
+      path: `/nodes/${order.indexOf(id)}/1/Node/current_generation`,
+      value: [id, generation],
+    }
+  })

@@ -1,5 +1,6 @@
 import { defineCheck, facts, freshViews, freshness, nodeKey, restatectl } from '@restate-preflight/core'
 import { epochKey, formatNodeId } from '@restate-preflight/core/model'
+import { exact, keepRunning, patchStep } from '../../repairs.ts'
 import { epochOf, leadersAmong, newestOf, replicasOf } from '../../seen-replicas.ts'
 
 export const leaderMatchesEpoch = defineCheck({
@@ -30,16 +31,14 @@ export const leaderMatchesEpoch = defineCheck({
       ],
     },
     'epoch-unknown-to-store': {
+      keepNodesRunning: true,
       summary: 'The metadata store has lost the leader epoch of {partition|partition|partitions} {partition}',
       details:
         '{admin} {admin|sees|see} {node} lead in epoch {epoch}. {key} {key|has|have} epoch {storedEpoch}.',
       impact:
         'The next leader may use the same epoch again. A leader stores its epoch before it starts to lead, so the metadata store has lost changes.',
       fix: [
-        {
-          text: 'Do not restart the nodes of {partition|this partition|these partitions} yet.',
-          dangerous: true,
-        },
+        keepRunning,
         {
           text: 'Find out who wrote {key}, or whether the metadata store was restored from a backup. To show the stored epoch:',
           command: restatectl('metadata', 'get', '--key', '{key}'),
@@ -80,8 +79,25 @@ export const leaderMatchesEpoch = defineCheck({
       admin: leader.admin,
     }
     const targets = [target, { kind: 'node', id: nodeKey(leader.node.id) }] as const
-    if (epoch > storedEpoch) report('epoch-unknown-to-store', data, { targets, severity: 'high' })
-    else if (epoch === storedEpoch && data.node !== data.stored) report('other-leader', data, { targets })
+    if (epoch > storedEpoch) {
+      const repair = patchStep(
+        `Store the epoch of the running leader of partition ${target.id}.`,
+        data.key,
+        stored.version,
+        [
+          { op: 'add', path: '/epoch', value: exact(data.epoch) },
+          { op: 'add', path: '/leader_metadata/node_id', value: [leader.node.id, leader.node.generation] },
+        ],
+      )
+      // A restore takes back all keys, and its repair starts with those that nodes cache.
+      const follows = [{ check: 'consistency/cache-not-ahead', target: targets[1] }]
+      report('epoch-unknown-to-store', data, {
+        targets,
+        severity: 'high',
+        follows,
+        fix: [keepRunning, repair],
+      })
+    } else if (epoch === storedEpoch && data.node !== data.stored) report('other-leader', data, { targets })
     // A leader stores its epoch before it starts to lead, so the store may be one epoch ahead.
     else if (storedEpoch - epoch > 1n) report('claim-not-taken-up', data, { targets })
   },

@@ -1,5 +1,7 @@
 import { defineCheck, facts, restatectl } from '@restate-preflight/core'
 import { clusterCanBecome, nodeCanBecome } from '@restate-preflight/core/helpers'
+import { metadataKeys } from '@restate-preflight/core/model'
+import { registerIsBehind, storeIsBehind } from '../../causes.ts'
 import { isOtherCluster } from '../../other-cluster.ts'
 
 export const lifecycleGoesForward = defineCheck({
@@ -8,8 +10,8 @@ export const lifecycleGoesForward = defineCheck({
   tags: ['lifecycle'],
   severity: 'critical',
   phase: 'compared',
-  facts: { earlier: facts.earlierSnapshot, register: facts.nodesConfiguration },
-  absence: { spared: ['register'], handled: ['earlier'] },
+  facts: { earlier: facts.earlierSnapshot, register: facts.nodesConfiguration, stored: facts.stored },
+  absence: { spared: ['register', 'stored'], handled: ['earlier'] },
   messages: {
     'cluster-went-back': {
       summary: 'The cluster went from {before} back to {after}',
@@ -65,14 +67,20 @@ export const lifecycleGoesForward = defineCheck({
       ],
     },
   },
-  run({ target, lifecycle, nodes, look, report, notApplicable }) {
+  run({ target, lifecycle, nodes, look, available, report, notApplicable }) {
     const given = look('earlier')
     if (given.status === 'unavailable') return notApplicable('there is no earlier snapshot')
     const earlier = given.value
     const earlierAt = earlier.takenAt
     const { state: after, because } = lifecycle
+    const stored = available('stored')
     if (!clusterCanBecome(earlier.state, after, earlier.reached)) {
-      report('cluster-went-back', { before: earlier.state, after, because, earlierAt })
+      const lost = metadataKeys.filter((key) => stored.get(key) === null)
+      report(
+        'cluster-went-back',
+        { before: earlier.state, after, because, earlierAt },
+        { follows: lost.map(storeIsBehind) },
+      )
     }
     const register = look('register')
     const configuration = register.status === 'collected' ? register.value : undefined
@@ -105,7 +113,7 @@ export const lifecycleGoesForward = defineCheck({
       const wasSame = before.key === key && before.generation !== null && generation !== undefined
       if (wasSame && generation < before.generation) {
         const data = { node: key, before: before.generation, after: generation, earlierAt }
-        report('generation-fell', data, details)
+        report('generation-fell', data, { ...details, follows: [registerIsBehind(key)] })
       }
     }
   },

@@ -1,6 +1,11 @@
-import { defineCheck, facts, nodeKey, restatectl } from '@restate-preflight/core'
+import { canStoreLogs, defineCheck, facts, nodeKey, restatectl } from '@restate-preflight/core'
 import { formatReplication } from '@restate-preflight/core/model'
 import { unlocatedServers, widestScope } from '../../locations.ts'
+
+const setLocation = {
+  text: 'Set `location` in the configuration of {node}, for example `location = "eu.a"`, and restart {node|it|them}.',
+  tasks: ['configure'],
+} as const
 
 /**
  * A single writable log server without a location prevents Restate from choosing any nodeset if logs are spread over zones or regions
@@ -22,10 +27,7 @@ export const logServersLocated = defineCheck({
       impact:
         'Restate cannot choose log servers for new segments. A new cluster does not start to serve, and a log that has to move when a node fails is stalled.',
       fix: [
-        {
-          text: 'Set `location` in the configuration of {node}, for example `location = "eu.a"`, and restart {node|it|them}.',
-          tasks: ['configure'],
-        },
+        setLocation,
         {
           text: 'Or exclude {node|it|them} from new segments. For a node without the role `log-server`, add `--force`:',
           command: restatectl(
@@ -46,12 +48,29 @@ export const logServersLocated = defineCheck({
     const { defaultProvider } = facts.logs
     if (defaultProvider.kind !== 'replicated') return
     const scope = widestScope(defaultProvider.replication)
-    if (scope === undefined || !unlocatedServers(facts.logs, facts.register).includes(node)) return
-    report('not-located', {
-      node: target.id,
-      scope,
-      location: node.location === '' ? 'empty' : node.location,
-      replication: formatReplication(defaultProvider.replication),
-    })
+    const unlocated = unlocatedServers(facts.logs, facts.register)
+    if (scope === undefined || !unlocated.includes(node)) return
+    const { replication } = defaultProvider
+    const others = facts.register.nodes.filter((one) => !unlocated.includes(one))
+    const canExclude = canStoreLogs({ ...facts.register, nodes: others }, replication)
+    const ignoreLocations = {
+      text: 'Or set the log replication back to copies on any nodes:',
+      command: restatectl(
+        'config',
+        'set',
+        '--log-replication',
+        String(Math.max(replication.node ?? 1, replication.zone ?? 1, replication.region ?? 1)),
+      ),
+    }
+    report(
+      'not-located',
+      {
+        node: target.id,
+        scope,
+        location: node.location === '' ? 'empty' : node.location,
+        replication: formatReplication(replication),
+      },
+      canExclude ? {} : { fix: [setLocation, ignoreLocations] },
+    )
   },
 })

@@ -2,6 +2,7 @@ import { facts, type MetadataDigest } from '@restate-preflight/core'
 import { wellKnownKeys } from '@restate-preflight/core/host'
 import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
+import { registered } from '../../../test/compared.ts'
 import { metadataDecodable } from './metadata-decodable.ts'
 
 const damaged = (key: string, changes: Partial<MetadataDigest> = {}) =>
@@ -17,8 +18,16 @@ const damaged = (key: string, changes: Partial<MetadataDigest> = {}) =>
     key,
   )
 
+const refusal = { path: '$.current', offset: 9, reason: 'the field context is missing' }
+const withoutContext = () =>
+  clusterBuilder().change(facts.stored, (stored) => stored && { ...stored, refusal }, 'pp_epoch_0')
+
 checkTester(metadataDecodable, {
   passes: [
+    {
+      name: 'a missing field that a newer Restate may not need',
+      snapshot: registered(withoutContext(), {}, { 1: '9.0.0' }),
+    },
     { name: 'a store whose values can be decoded', snapshot: clusterBuilder() },
     {
       name: 'a value with fields that this version does not know',
@@ -41,6 +50,11 @@ checkTester(metadataDecodable, {
     },
   ],
   finds: [
+    {
+      name: 'a missing field that Restate requires',
+      snapshot: withoutContext(),
+      findings: [{ message: 'undecodable', targets: ['pp_epoch_0'], data: refusal }],
+    },
     {
       name: 'a damaged nodes_config',
       snapshot: damaged('nodes_config'),

@@ -1,4 +1,6 @@
 import { defineCheck, facts, restatectl } from '@restate-preflight/core'
+import { newerVersionIn } from '../../newer-servers.ts'
+import { keepRunning } from '../../repairs.ts'
 
 export const metadataDecodable = defineCheck({
   id: 'consistency/metadata-decodable',
@@ -6,7 +8,7 @@ export const metadataDecodable = defineCheck({
   tags: ['metadata', 'gate'],
   severity: 'critical',
   per: 'metadata-key',
-  facts: { stored: facts.stored },
+  facts: { stored: facts.stored, register: facts.nodesConfiguration },
   settleMs: 0,
   explains: ['RP5001'],
   messages: {
@@ -17,7 +19,7 @@ export const metadataDecodable = defineCheck({
       impact:
         'Nodes keep the value that they have in memory. A node that restarts, or a leader election that needs {key}, fails.',
       fix: [
-        { text: 'Do not restart any node.', dangerous: true },
+        keepRunning,
         {
           text: 'Check whether Restate can read the value:',
           command: restatectl('metadata', 'get', '--key', '{key}'),
@@ -29,15 +31,32 @@ export const metadataDecodable = defineCheck({
   run({ target, facts, report, notApplicable }) {
     const { stored } = facts
     if (stored === null) return notApplicable('the key does not exist')
-    if (stored.failure === null) return
-    report('undecodable', {
-      ...stored.failure,
+    const failure = stored.failure ?? stored.refusal
+    if (failure === undefined) return
+    const data = {
+      ...failure,
       key: target.id,
       version: stored.version ?? 'unknown',
       codec: codecNames.get(stored.codec) ?? `${stored.codec} (unknown)`,
-    })
+    }
+    if (stored.failure !== null) report('undecodable', data)
+    else if (newerVersionIn(facts.register) === undefined) report('undecodable', data, { fix: correctField })
   },
 })
+
+/** restatectl shows such a value without an error, because it does not know the types of the fields. */
+const correctField = [
+  keepRunning,
+  {
+    text: 'Compare the value with that of another partition. To show it:',
+    command: restatectl('metadata', 'get', '--key', '{key}'),
+  },
+  {
+    text: 'Correct {path}. For <PATCH>, use a JSON patch in quotes. The command applies the change immediately, even with --dry-run:',
+    command: restatectl('metadata', 'patch', '--key', '{key}', '--patch', '<PATCH>'),
+    dangerous: true,
+  },
+] as const
 
 /** The first byte of a stored value (`types/src/storage.rs`). */
 const codecNames: ReadonlyMap<number | null, string> = new Map([

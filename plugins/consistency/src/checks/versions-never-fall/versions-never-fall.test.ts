@@ -32,7 +32,7 @@ checkTester(versionsNeverFall, {
           message: 'version-fell',
           targets: ['bifrost_config'],
           magnitude: 4,
-          follows: [],
+          follows: ['consistency/cache-not-ahead bifrost_config'],
           data: { before: 9, after: 5, node: 'N1', earlierAt: testTime },
         },
       ],
@@ -52,7 +52,14 @@ checkTester(versionsNeverFall, {
     {
       name: 'an envelope whose version decreased around a value that cannot be decoded',
       snapshot: after(clusterBuilder(), stored({ version: 1, bodyVersion: null, digest: null })),
-      findings: [{ message: 'version-fell', targets: ['bifrost_config'], follows: [], data: { after: 1 } }],
+      findings: [
+        {
+          message: 'version-fell',
+          targets: ['bifrost_config'],
+          follows: ['consistency/cache-not-ahead bifrost_config'],
+          data: { after: 1 },
+        },
+      ],
     },
     {
       name: 'a version that is lower than in the snapshot before the earlier one',
@@ -63,6 +70,18 @@ checkTester(versionsNeverFall, {
       name: 'the epoch of a partition that was deleted',
       snapshot: after(clusterBuilder(), clusterBuilder().set(facts.stored, null, 'pp_epoch_2')),
       findings: [{ message: 'key-gone', targets: ['pp_epoch_2'], data: { key: 'pp_epoch_2', before: 5 } }],
+    },
+    {
+      name: 'an epoch that was lost in a restore, which is the cause',
+      snapshot: after(at(9), clusterBuilder().set(facts.stored, null, 'pp_epoch_2')),
+      findings: [
+        { message: 'version-fell', targets: ['bifrost_config'] },
+        {
+          message: 'key-gone',
+          targets: ['pp_epoch_2'],
+          follows: ['consistency/cache-not-ahead bifrost_config'],
+        },
+      ],
     },
     {
       name: 'lost deployments',

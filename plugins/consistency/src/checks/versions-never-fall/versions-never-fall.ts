@@ -1,6 +1,8 @@
 import { defineCheck, facts, restatectl } from '@restate-preflight/core'
-import { envelopeIsWrong } from '../../causes.ts'
+import { cachedKeys, isCachedKey } from '@restate-preflight/core/helpers'
+import { envelopeIsWrong, storeIsBehind } from '../../causes.ts'
 import { isOtherCluster } from '../../other-cluster.ts'
+import { keepRunning, raiseVersion } from '../../repairs.ts'
 
 export const versionsNeverFall = defineCheck({
   id: 'consistency/versions-never-fall',
@@ -42,13 +44,13 @@ export const versionsNeverFall = defineCheck({
       fix: [
         { text: 'Do not restart any node, and do not provision anything.', dangerous: true },
         {
-          text: 'Find out who deleted {key}, and restore {key|it|them} from a backup of the metadata store.',
+          text: 'Find out who deleted {key}. Write back only a copy from just before that: an older one lacks later changes, and can break partitions. Without such a copy, ask the Restate team for help.',
           dangerous: true,
         },
       ],
     },
   },
-  run({ target, look, facts, report, notApplicable }) {
+  run({ target, look, available, facts, report, notApplicable }) {
     const given = look('earlier')
     if (given.status === 'unavailable') return notApplicable('there is no earlier snapshot')
     const { metadata, takenAt: earlierAt } = given.value
@@ -61,11 +63,21 @@ export const versionsNeverFall = defineCheck({
     const fact = look('stored')
     const node = (fact.status === 'collected' ? fact.node : null) ?? 'several nodes'
     const data = { key, before, node, earlierAt }
-    if (stored === null) return report('key-gone', data)
-    const after = Math.min(stored.version ?? before, stored.bodyVersion ?? before)
+    const after = stored === null ? 0 : Math.min(stored.version ?? before, stored.bodyVersion ?? before)
     if (after >= before) return
+    // A restore also takes back the keys that nodes do not cache.
+    const all = available('stored')
+    const hasFallen = (one: string): boolean =>
+      all.has(one) && (all.get(one)?.bodyVersion ?? 0) < (metadata?.versions[one] ?? 0)
+    const follows = (isCachedKey(key) ? [key] : cachedKeys.filter(hasFallen)).map(storeIsBehind)
+    if (stored === null) return report('key-gone', data, { follows })
+    const magnitude = before - after
     // If the value itself is not older, only the version of its entry is wrong.
-    const follows = (stored.bodyVersion ?? 0) >= before ? [envelopeIsWrong(key)] : []
-    report('version-fell', { ...data, after }, { magnitude: before - after, follows })
+    if ((stored.bodyVersion ?? 0) >= before)
+      return report('version-fell', { ...data, after }, { magnitude, follows: [envelopeIsWrong(key)] })
+    // Other checks compare the epoch itself, so a higher version hides nothing.
+    const isEpoch = key.startsWith('pp_epoch_') && stored.failure === null
+    const fix = [keepRunning, raiseVersion(key, after, before)]
+    report('version-fell', { ...data, after }, { magnitude, follows, ...(isEpoch && { fix }) })
   },
 })

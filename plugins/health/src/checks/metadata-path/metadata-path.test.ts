@@ -21,6 +21,11 @@ checkTester(metadataPath, {
   ],
   finds: [
     {
+      name: 'a store with another fingerprint',
+      snapshot: clusterBuilder({ nodes: 1 }).lose(facts.linearizableRead, 'N1', 'RP4009'),
+      findings: [{ message: 'identity-differs', targets: ['N1'] }],
+    },
+    {
       name: 'one node through which the metadata cannot be read',
       snapshot: clusterBuilder().lose(facts.linearizableRead, 'N3', peerError),
       findings: [

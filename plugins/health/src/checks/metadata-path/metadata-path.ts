@@ -40,6 +40,19 @@ export const metadataPath = defineCheck({
         doNotProvision,
       ],
     },
+    'identity-differs': {
+      keepNodesRunning: true,
+      summary: 'The metadata store has another cluster name or fingerprint than the nodes',
+      details: 'The store refuses all requests of {node} (RP4009).',
+      impact:
+        'Metadata can be neither read nor changed. Partitions keep their leaders, but a node that stops does not start again.',
+      fix: [
+        'Do not restart any node.',
+        'Check that `metadata-client.addresses` leads to the store of this cluster.',
+        'If it does, `cluster_name` or `cluster_fingerprint` in nodes_config was changed, for example by a tool that rounds 64-bit numbers. Ask the Restate team for help.',
+        doNotProvision,
+      ],
+    },
     'external-store-silent': {
       summary: 'No node can read the metadata store, which is outside of the cluster',
       details: 'Through {node}: {error}.',
@@ -80,6 +93,7 @@ export const metadataPath = defineCheck({
       peer: error.peer ?? 'the members of the metadata store',
     }
     if (available('read').size === 0) {
+      if (error.code === 'RP4009') return report('identity-differs', { node })
       if (hasExternalMetadataStore(facts.configuration)) return report('external-store-silent', data)
       const follows = blamesTheQuorum(error) ? [metadataHasNoQuorum] : []
       return report('no-read-anywhere', data, { follows })

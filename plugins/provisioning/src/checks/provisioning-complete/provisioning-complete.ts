@@ -58,7 +58,7 @@ export const provisioningComplete = defineCheck({
           command: restatectl('metadata-server', 'list-servers'),
         },
         {
-          text: 'If it does, the store has lost its data. Restore it from its disks or a backup.',
+          text: 'If it does, the store has lost its data. Restore it from its disks, or see consistency/cache-not-ahead. A backup lacks later changes, and can break partitions.',
           dangerous: true,
         },
       ],
@@ -80,7 +80,9 @@ export const provisioningComplete = defineCheck({
       [...available('idents').values()].some((ident) => cachedVersion(ident, key) > 0)
     const lost = keys.filter(isLost)
     if (lost.length > 0) {
-      report('keys-lost', { keys: lost }, { targets: targets.filter(({ id }) => lost.includes(id)) })
+      const own = targets.filter(({ id }) => lost.includes(id))
+      const follows = own.map((target) => ({ check: 'consistency/cache-not-ahead', target }))
+      report('keys-lost', { keys: lost }, { targets: own, follows })
     } else if (keys.length > 0) {
       const first = register.status === 'collected' ? register.value.nodes[0]?.address : undefined
       report('keys-missing', { keys, address: first ?? '<ADDRESS>' }, { targets, magnitude: keys.length })

@@ -1,4 +1,5 @@
-import { counted, type NameOf } from '@restate-preflight/core'
+import type { NameOf } from '../../words/node-names.ts'
+import { counted } from '../../words/words.ts'
 import {
   formatNodeId,
   formatReplication,
@@ -8,7 +9,7 @@ import {
   type LogProvider,
   type Logs,
   type Segment,
-} from '@restate-preflight/core/model'
+} from '../../model/index.ts'
 import { changesOf, sideBySide, type ChangeSubject, type MetadataChange } from './change.ts'
 
 /** bifrost_config by log and segment. */

@@ -1,11 +1,11 @@
-import type { NameOf } from '@restate-preflight/core'
+import type { NameOf } from '../../words/node-names.ts'
 import {
   type EpochMetadata,
   formatNodeId,
   formatReplication,
   type Json,
   type ReplicaSetConfiguration,
-} from '@restate-preflight/core/model'
+} from '../../model/index.ts'
 import { changesOf, type MetadataChange } from './change.ts'
 
 /** pp_epoch_N: the leader of a partition, its replica set, and the settings of operators. */

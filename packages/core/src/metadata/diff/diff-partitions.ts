@@ -1,4 +1,4 @@
-import { formatReplication, type Partition, type PartitionTable } from '@restate-preflight/core/model'
+import { formatReplication, type Partition, type PartitionTable } from '../../model/index.ts'
 import { changesOf, sideBySide, type MetadataChange } from './change.ts'
 
 /** partition_table by partition. */

@@ -1,4 +1,4 @@
-import type { NameOf } from '@restate-preflight/core'
+import type { NameOf } from '../../words/node-names.ts'
 
 /** What a change is about, in the terms of Restate. */
 export interface ChangeSubject {

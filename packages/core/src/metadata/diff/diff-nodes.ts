@@ -1,5 +1,5 @@
-import { nodeKey } from '@restate-preflight/core'
-import { formatNodeId, type NodesConfiguration, type RegisteredNode } from '@restate-preflight/core/model'
+import { nodeKey } from '../../snapshot/snapshot.ts'
+import { formatNodeId, type NodesConfiguration, type RegisteredNode } from '../../model/index.ts'
 import { changesOf, sideBySide, type MetadataChange, type Property } from './change.ts'
 
 /** nodes_config by node: added, removed and changed nodes. */

@@ -1,0 +1,147 @@
+import { logWithId, nodeKey } from '@restate-preflight/core'
+import { changesOfEdit, type MetadataEdit, type TypedMetadata } from '@restate-preflight/core/helpers'
+import {
+  formatNodeId,
+  type Log,
+  type LogletTails,
+  type Logs,
+  type NodesConfiguration,
+  type PartitionTable,
+  type Segment,
+} from '@restate-preflight/core/model'
+import { exact, type PatchOperation } from '../../repairs.ts'
+
+type Patch = readonly PatchOperation[]
+
+/** What a patch depends on besides the two values. */
+interface Circumstances {
+  /** The IDs of the nodes or logs in their stored order. */
+  readonly order: readonly number[] | undefined
+  readonly tails: LogletTails | undefined
+}
+
+/** Linux limits an argument to 128 kB. */
+const maxLength = 100_000
+
+/** The JSON patch that undoes an edit; empty unless it is certain that Restate has not changed the same fields since the good value. */
+export const undoPatch = (
+  edit: MetadataEdit,
+  now: TypedMetadata,
+  { order = [], tails }: Circumstances,
+): Patch => {
+  const { good } = edit
+  const changed = new Set(changesOfEdit(edit, now).map(({ subject }) => subject.id))
+  if (good.kind === 'partition-table') return fitting([forTable(good.value)])
+  if (good.kind === 'nodes-configuration' && now.kind === good.kind)
+    return forNames(good.value, now.value, changed, order)
+  if (good.kind !== 'logs' || now.kind !== good.kind) return []
+  const isOnlyWrite = now.value.version === good.value.version + 1
+  const logs = good.value.logs.filter(
+    (log) =>
+      changed.has(String(log.id)) &&
+      !log.chain.some(isLossy) &&
+      (isOnlyWrite || isStillCurrent(log, now.value, tails)),
+  )
+  return fitting(logs.map((log) => forLog(log, now.value, order)))
+}
+
+/** The next run prints the patches that do not fit. */
+const fitting = (patches: readonly Patch[]): Patch => {
+  let length = 0
+  return patches.filter((patch) => (length += JSON.stringify(patch).length) <= maxLength).flat()
+}
+
+const forTable = ({ partitions }: PartitionTable): Patch => [
+  { op: 'add', path: '/num_partitions', value: partitions.length },
+  {
+    op: 'add',
+    path: '/partitions',
+    value: partitions.map(({ id, start, end, columnFamily, database }) => [
+      id,
+      { key_range: { start: exact(start), end: exact(end) }, cf_name: columnFamily, db_name: database },
+    ]),
+  },
+]
+
+const forNames = (
+  good: NodesConfiguration,
+  now: NodesConfiguration,
+  changed: ReadonlySet<string>,
+  order: readonly number[],
+): Patch => {
+  const names = new Map(
+    good.nodes.filter(({ id }) => changed.has(nodeKey(id))).map(({ id, name }) => [id, name]),
+  )
+  const renamed = now.nodes.filter(({ id, name }) => (names.get(id) ?? name) !== name)
+  const lookup = new Map(now.nodes.map(({ id, name }) => [names.get(id) ?? name, id]))
+  // A node that has restarted since the edit has registered again under its name.
+  if (renamed.length === 0 || lookup.size < now.nodes.length || order.length === 0) return []
+  return [
+    ...renamed.map(({ id }): PatchOperation => ({
+      op: 'add',
+      path: `/nodes/${order.indexOf(id)}/1/Node/name`,
+      value: names.get(id),
+    })),
+    { op: 'add', path: '/name_lookup', value: Object.fromEntries(lookup) },
+  ]
+}
+
+/** Whether the log servers still write to the last good segment, and Restate has not continued the edited chain. */
+const isStillCurrent = ({ id, chain }: Log, now: Logs, tails: LogletTails | undefined): boolean => {
+  const last = chain.at(-1)
+  if (last === undefined || tails === undefined || tails.unanswered.length > 0) return false
+  const newest = tails.copies.filter(({ logId, segment }) => logId === id && segment >= last.index)
+  return (
+    newest.length > 0 &&
+    newest.every(({ segment, isSealed }) => segment === last.index && !isSealed) &&
+    (logWithId(now, String(id))?.chain ?? []).every(({ index }) => index < last.index)
+  )
+}
+
+/** A snapshot does not have the exact parameters of these kinds. */
+const isLossy = ({ loglet }: Segment): boolean => loglet.kind === 'sealed' || loglet.kind === 'unreadable'
+
+/** Keeps the segments up to the first one that differs. */
+const forLog = ({ id, chain }: Log, now: Logs, order: readonly number[]): Patch => {
+  const stored = logWithId(now, String(id))?.chain
+  if (stored === undefined)
+    return [{ op: 'add', path: '/logs/-', value: [id, { chain: chain.map(storedForm) }] }]
+  if (!order.includes(id)) return []
+  const path = `/logs/${order.indexOf(id)}/1/chain`
+  const kept = chain.findIndex(
+    (segment, position) => JSON.stringify(segment) !== JSON.stringify(stored[position]),
+  )
+  if (kept <= 0) return [{ op: 'add', path, value: chain.map(storedForm) }]
+  return [
+    ...stored.slice(kept).map((): PatchOperation => ({ op: 'remove', path: `${path}/${kept}` })),
+    ...chain
+      .slice(kept)
+      .map((segment): PatchOperation => ({ op: 'add', path: `${path}/-`, value: storedForm(segment) })),
+  ]
+}
+
+/** Without the optional time of its creation, which a snapshot has only in milliseconds. */
+const storedForm = ({ baseLsn, index, loglet }: Segment): unknown => [
+  exact(baseLsn),
+  { index, kind: loglet.kind, params: paramsOf(loglet) },
+]
+
+const paramsOf = (loglet: Segment['loglet']): string => {
+  switch (loglet.kind) {
+    case 'replicated': {
+      const { logletId, sequencer, replication, nodeset } = loglet
+      return JSON.stringify({
+        loglet_id: exact(logletId),
+        sequencer: formatNodeId(sequencer),
+        replication,
+        nodeset,
+      })
+    }
+    case 'local':
+    case 'in-memory':
+      return loglet.params
+    case 'sealed':
+    case 'unreadable':
+      throw new RangeError(`a segment that is ${loglet.kind} cannot be written back`)
+  }
+}
