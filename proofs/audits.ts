@@ -1,8 +1,10 @@
 /**
  * Proves that an audit raises no false alarms: while settings are written and leaders change all the time, audits run in parallel,
  * and each one is compared with an earlier snapshot. None of them may have a finding of the consistency plugin that counts.
+ * Then recorded audits accompany upgrades, trimming, crashes and changes of nodes, and none of them may report damaged metadata.
  *
  *   npm run proof -- audits [AUDITS]      default 200; exit code 1 if a finding counted, or an audit failed or was inconclusive
+ *   npm run proof -- audits 0             only the recorded audits
  */
 import { mkdtemp } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -12,6 +14,7 @@ import { isCounted } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import { runCli } from '@restate-preflight/local-cluster/harness'
+import { auditOperations } from './audits/operations.ts'
 
 /** If something changed during an audit, it waits up to 30 s for its re-check, so many of them run in parallel. */
 const sideBySide = 32
@@ -94,11 +97,9 @@ const tally = (texts: readonly string[]): string =>
     .sort()
     .join('; ') || 'none'
 
-const main = async (count: number): Promise<number> => {
-  const interruption = new AbortController()
-  for (const name of ['SIGINT', 'SIGTERM'] as const) process.once(name, () => interruption.abort(name))
+const auditMoves = async (count: number, signal: AbortSignal): Promise<number> => {
   const folder = await mkdtemp(join(tmpdir(), 'preflight-audits-'))
-  const cluster = await startCluster({ driver: 'processes', nodes: 3, signal: interruption.signal })
+  const cluster = await startCluster({ driver: 'processes', nodes: 3, signal })
   try {
     const [address = ''] = cluster.addresses
     await cluster.provision({ partitions: 4 })
@@ -125,4 +126,8 @@ const main = async (count: number): Promise<number> => {
   }
 }
 
-process.exitCode = await main(Number(process.argv[2] ?? 200))
+const interruption = new AbortController()
+for (const name of ['SIGINT', 'SIGTERM'] as const) process.once(name, () => interruption.abort(name))
+const wanted = Number(process.argv[2] ?? 200)
+const exitCode = wanted === 0 ? 0 : await auditMoves(wanted, interruption.signal)
+process.exitCode = (await auditOperations(interruption.signal)) === 0 ? exitCode : 1

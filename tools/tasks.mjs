@@ -63,6 +63,11 @@ const proofs = {
     needs: ['binaries'],
     command: `${source} proofs/manifests.ts`,
   },
+  metadata: {
+    about: 'edits the metadata of a cluster, and compares the audit with what a restart does',
+    needs: ['cli'],
+    command: `${source} proofs/metadata.ts`,
+  },
   recipes: {
     about: 'follows the deployment guide with harmless and broken releases (needs Go and Python)',
     needs: ['cli', 'binaries'],

@@ -6,6 +6,7 @@ export { defaultVersion, serverVersions, type ServerVersion } from './versions.t
 export { createAuthority, type CertificateOptions } from './certificates.ts'
 export { findFreePorts } from './free-ports.ts'
 export { availableVersions, lacksServer, restateBinary, restatectlBinary, serverBinary } from './binaries.ts'
+export type { StoredValue } from './types.ts'
 export { keepEvidence } from './evidence.ts'
 export { getMetadata } from './raw-metadata.ts'
 export { failed } from './restatectl.ts'

@@ -3,6 +3,7 @@ import { Client, credentials } from '@grpc/grpc-js'
 import type { StoredValue } from './types.ts'
 
 const deadlineMs = 10_000
+const noPrecondition = new BinaryWriter().tag(1, 0).uint32(1).finish()
 
 /** Reads a value of the metadata store as stored; undefined if the key does not exist. */
 export async function getMetadata(address: string, key: string): Promise<StoredValue | undefined> {
@@ -26,9 +27,15 @@ export async function putMetadata(address: string, key: string, value: StoredVal
   if (new URL(address).hostname !== '127.0.0.1') throw new Error(`${address} is not on this machine`)
   const version = new BinaryWriter().tag(1, 0).uint32(value.version).finish()
   const versioned = new BinaryWriter().tag(1, 2).bytes(version).tag(2, 2).bytes(value.bytes).finish()
-  const noPrecondition = new BinaryWriter().tag(1, 0).uint32(1).finish()
   const request = new BinaryWriter().tag(1, 2).string(key).tag(2, 2).bytes(versioned).tag(3, 2)
   await call(address, 'Put', request.bytes(noPrecondition).finish())
+}
+
+/** Deletes a key, which restatectl cannot do. The address must be on this machine. */
+export async function deleteMetadata(address: string, key: string): Promise<void> {
+  if (new URL(address).hostname !== '127.0.0.1') throw new Error(`${address} is not on this machine`)
+  const request = new BinaryWriter().tag(1, 2).string(key).tag(2, 2)
+  await call(address, 'Delete', request.bytes(noPrecondition).finish())
 }
 
 const call = async (address: string, method: string, message: Uint8Array): Promise<Uint8Array> => {

@@ -3,7 +3,7 @@ import { keepEvidence } from './evidence.ts'
 import type { Fleet } from './driver.ts'
 import { failed, runRestatectl } from './restatectl.ts'
 import { provision } from './provision.ts'
-import { getMetadata, putMetadata } from './raw-metadata.ts'
+import { deleteMetadata, getMetadata, putMetadata } from './raw-metadata.ts'
 import { removeNode } from './remove-node.ts'
 import { waitUntilServing, whileNothingMoves } from './serving.ts'
 import type {
@@ -101,6 +101,10 @@ export class RunningCluster implements LocalCluster {
 
   getMetadata(key: string): Promise<StoredValue | undefined> {
     return getMetadata(this.#contacts(undefined)[0] ?? '', key)
+  }
+
+  deleteMetadata(key: string): Promise<void> {
+    return deleteMetadata(this.#contacts(undefined)[0] ?? '', key)
   }
 
   putMetadata(key: string, value: StoredValue): Promise<void> {

@@ -209,6 +209,8 @@ export interface LocalCluster extends AsyncDisposable {
   getMetadata(key: string): Promise<StoredValue | undefined>
   /** Damages the cluster on purpose: writes any bytes with any version, even if restatectl would reject them. */
   putMetadata(key: string, value: StoredValue): Promise<void>
+  /** Damages the cluster on purpose: deletes a key. */
+  deleteMetadata(key: string): Promise<void>
   configure(settings: ClusterSettings, options?: RestatectlOptions): Promise<void>
   /** Stops all servers and removes everything that the cluster created. Idempotent. */
   stop(): Promise<void>
