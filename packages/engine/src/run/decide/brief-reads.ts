@@ -6,18 +6,10 @@
 
 import { facts } from '@restate-preflight/core'
 import type { NextRead } from '../../drive/decide.ts'
-import type { TimedRead } from '../../drive/timeline.ts'
 import { factsInDoubt } from '../confirm/derived-facts.ts'
 import { doubtsIn, lastRefreshMs, pendingIn } from '../confirm/rechecks.ts'
-import { overdueViews } from '../overdue-views.ts'
 import { briefRequest } from './requests.ts'
 import type { RunSituation } from './situation.ts'
-
-/** The brief reads of a round that did not count. */
-export interface BriefReads {
-  readonly left: number
-  readonly nextAtMs: number
-}
 
 /** Admin nodes refresh their view every 1.5 s. */
 const refreshedAfterMs = 1_600
@@ -31,24 +23,13 @@ export const briefReadBefore = (
   nowMs: number,
 ): Pick<NextRead<never>, 'request' | 'atMs'> | null => {
   const { snapshot, briefReads } = situation
-  if (briefReads?.left === 0 || !isOnlyInDoubt(situation)) return null
+  const isOver = briefReads !== undefined && (briefReads.hasChanged || briefReads.count >= maxReads)
+  if (isOver || !isOnlyInDoubt(situation)) return null
   const request = briefRequest(snapshot)
-  if (doubtsIn(situation) === 0) return { request, atMs: briefReads?.nextAtMs ?? nowMs }
-  const atMs = Math.max(nowMs, briefReads?.nextAtMs ?? (lastRefreshMs(snapshot) ?? nowMs) + refreshedAfterMs)
+  const againAtMs = briefReads && briefReads.endedMs + pauseMs
+  if (doubtsIn(situation) === 0) return { request, atMs: againAtMs ?? nowMs }
+  const atMs = Math.max(nowMs, againAtMs ?? (lastRefreshMs(snapshot) ?? nowMs) + refreshedAfterMs)
   return atMs < Date.parse(snapshot.endedAt) + afterMs ? { request, atMs } : null
-}
-
-/** `after` is the situation if the read counts as a re-check. */
-export const afterBriefRead = (before: RunSituation, after: RunSituation, read: TimedRead): RunSituation => {
-  const hasChanged = after.changes.hasNewFailure || after.changes.hasRecovery
-  const isClear =
-    doubtsIn(after) === 0 &&
-    after.findings.length === before.findings.length &&
-    (!after.changes.isLeaderBehind || before.wasBehind) &&
-    overdueViews(read.snapshot, before.roundsStartedMs.at(-1) ?? read.startedMs).length === 0
-  if (isClear && !hasChanged && !read.isCutShort) return after
-  const left = hasChanged ? 0 : (before.briefReads?.left ?? maxReads) - 1
-  return { ...before, glimpses: after.glimpses, briefReads: { left, nextAtMs: read.endedMs + pauseMs } }
 }
 
 /** Findings and failed writes need their whole time. A change that a re-check has shown may only be in its probes. */

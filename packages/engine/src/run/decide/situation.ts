@@ -1,13 +1,13 @@
 import type { FactDefinition, Lifecycle, Snapshot } from '@restate-preflight/core'
 import { lifecycleOf } from '@restate-preflight/core/host'
 import { withDerivedFacts } from '../confirm/derived-facts.ts'
-import { afterRecheck, type Confirming, startConfirming } from '../confirm/rechecks.ts'
+import { afterRecheck, type Confirming, doubtsIn, startConfirming } from '../confirm/rechecks.ts'
 import type { ConfirmPolicy } from '../confirm/next-recheck.ts'
 import type { TimedRead } from '../../drive/timeline.ts'
 import { judgeSnapshot } from '../../judge/judge.ts'
 import { checksFor, type PlannedCheck } from '../../select/plan.ts'
 import { ageMs, type Sightings, sightingsAfter } from '../sightings.ts'
-import { afterBriefRead, type BriefReads } from './brief-reads.ts'
+import { overdueViews } from '../overdue-views.ts'
 import { type Changes, changesBetween, noChanges } from './changes.ts'
 import { type Glimpses, glimpsesAfter, withRestarts } from './restarts.ts'
 
@@ -35,7 +35,8 @@ export interface RunSituation extends Confirming {
   readonly roundsStartedMs: readonly number[]
   /** Whether an earlier round ended with a leader that was falling behind. */
   readonly wasBehind: boolean
-  readonly briefReads?: BriefReads
+  /** The brief reads of this round that did not count: their number, and how the last one ended. */
+  readonly briefReads?: { readonly count: number; readonly endedMs: number; readonly hasChanged: boolean }
   /** What was read for the checks in `explaining`. */
   readonly furtherFacts?: Snapshot['facts']
 }
@@ -79,4 +80,17 @@ export const situationAfter = (
     roundsStartedMs: sameRound?.roundsStartedMs ?? [...(before?.roundsStartedMs ?? []), read.startedMs],
     wasBehind: before !== undefined && (before.wasBehind || before.changes.isLeaderBehind),
   }
+}
+
+/** `after` is the situation if the read counts as a re-check. */
+const afterBriefRead = (before: RunSituation, after: RunSituation, read: TimedRead): RunSituation => {
+  const hasChanged = after.changes.hasNewFailure || after.changes.hasRecovery
+  const isClear =
+    doubtsIn(after) === 0 &&
+    after.findings.length === before.findings.length &&
+    (!after.changes.isLeaderBehind || before.wasBehind) &&
+    overdueViews(read.snapshot, before.roundsStartedMs.at(-1) ?? read.startedMs).length === 0
+  if (isClear && !hasChanged && !read.isCutShort) return after
+  const count = (before.briefReads?.count ?? 0) + 1
+  return { ...before, glimpses: after.glimpses, briefReads: { count, endedMs: read.endedMs, hasChanged } }
 }
