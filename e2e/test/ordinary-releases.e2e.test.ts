@@ -1,9 +1,27 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import { serveServices } from '@restate-preflight/local-cluster'
 import { type Context, object, service, TerminalError } from '@restatedev/restate-sdk'
 import { expect, it } from 'vitest'
 import { startOwnServer } from '../src/own-server.ts'
 
 const works = async (): Promise<void> => undefined
+
+it('passes a release whose first calls are slow, and fails one that stays slow', async () => {
+  const { deploy, repeat, keepCalling, ask } = await startOwnServer()
+  const release = (slowForMs: number) => {
+    const warmAtMs = Date.now() + slowForMs
+    return deploy(
+      service({ name: 'Cart', handlers: { add: () => delay(Date.now() < warmAtMs ? 3_000 : 50) } }),
+    )
+  }
+  await release(0)
+  await repeat(60, 'call', 'Cart/add')
+  keepCalling('Cart/add', 1_000)
+  await release(15_000)
+  expect(await ask('verify')).toMatchObject({ exitCode: 0 })
+  await release(Infinity)
+  expect(await ask('verify', '--for', '25s')).toMatchObject({ exitCode: 1 })
+})
 
 it('passes a restart at a fixed address, and reports its downtime', async () => {
   const { running, developer, keepCalling, until, ask } = await startOwnServer()
