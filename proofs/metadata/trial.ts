@@ -40,7 +40,7 @@ export const tryEdit = async (stage: Stage, backup: Backup, name: string, edit: 
   const mistakes: string[] = []
   if (edit.cause === undefined && found.some(isAlarm)) mistakes.push('a false alarm')
   if (found.some(({ keepNodesRunning }) => keepNodesRunning)) {
-    const { exitCode } = await runCli(['can-i', 'restart', 'n3', '--from', 'edited.json'], { cwd: folder })
+    const { exitCode } = await runCli(['can-i', 'restart', 'n1', '--from', 'edited.json'], { cwd: folder })
     if (exitCode !== 4 && exitCode !== 5) mistakes.push(`can-i restart exits with ${exitCode}`)
     if (found[0]?.keepNodesRunning !== true) mistakes.push('the danger is not the first finding')
   }

@@ -47,6 +47,8 @@ export const generationCurrent = defineCheck({
       ],
     },
   },
+  // A node that starts between the two reads is ahead of nodes_config once.
+  unchanged: ['own'],
   run({ target, nodes, facts, available, report, unknown, notApplicable }) {
     if (!isRegistered(nodes, target)) return notApplicable(notRegistered)
     const own = facts.ident.nodeId
