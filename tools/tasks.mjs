@@ -12,7 +12,7 @@ const proofs = {
     command: 'vitest run --root e2e --project proofs --project alone',
   },
   audits: {
-    about: 'audits a cluster 200 times while it changes',
+    about: 'audits a cluster while it changes, crashes and is upgraded',
     needs: ['cli'],
     command: `${source} proofs/audits.ts`,
   },
@@ -64,7 +64,7 @@ const proofs = {
     command: `${source} proofs/manifests.ts`,
   },
   metadata: {
-    about: 'edits the metadata of a cluster, and compares the audit with what a restart does',
+    about: 'edits the metadata of a cluster, and compares the audit with what a restart does (needs etcd)',
     needs: ['cli'],
     command: `${source} proofs/metadata.ts`,
   },

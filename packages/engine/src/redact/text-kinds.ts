@@ -43,6 +43,7 @@ const kinds: Readonly<Record<string, TextKind>> = {
   path: 'text',
   unknownFields: 'text',
   'failure.reason': 'text',
+  'refusal.reason': 'text',
   'loglet.reason': 'text',
   'blockedPartitions.reason': 'text',
   'nodes.name': 'node-name',

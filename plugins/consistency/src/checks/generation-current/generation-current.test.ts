@@ -1,6 +1,7 @@
 import { facts } from '@restate-preflight/core'
-import { addressOf, clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { addressOf, clusterBuilder, findingsIn, unprovisionedBuilder } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
+import { expect, it } from 'vitest'
 import { generationCurrent } from './generation-current.ts'
 
 const registeredGeneration = (generation: number) =>
@@ -63,4 +64,16 @@ checkTester(generationCurrent, {
     },
   ],
   skipped: [{ name: 'a cluster that is not provisioned', snapshot: unprovisionedBuilder() }],
+})
+
+it('patches the stored position of the node, unless the nodes have a newer nodes_config', () => {
+  const behind = registeredGeneration(0).change(
+    facts.stored,
+    (stored) => stored && { ...stored, order: [3, 1, 2] },
+    'nodes_config',
+  )
+  const advice = () => JSON.stringify(findingsIn(generationCurrent, behind.build()))
+  expect(advice()).toContain('/nodes/2/1/Node/current_generation')
+  behind.change(facts.nodesConfiguration, (configuration) => ({ ...configuration, version: 1 }))
+  expect(advice()).not.toContain('--patch')
 })

@@ -1,4 +1,5 @@
 import { defineCheck, facts, nodeKey, restatectl } from '@restate-preflight/core'
+import { cachedVersion } from '@restate-preflight/core/helpers'
 import { formatNodeId, type Ident, type NodesConfiguration } from '@restate-preflight/core/model'
 import { storeIsBehind } from '../../causes.ts'
 import { checkAgain, keepRunning, type PatchOperation, patchStep } from '../../repairs.ts'
@@ -66,7 +67,10 @@ export const generationCurrent = defineCheck({
     const stored = available('stored').get('nodes_config')
     // Otherwise, nodes_config is from the cache of a node, which may be old.
     if (stored?.bodyVersion == null) return unknown('nodes_config could not be read from the metadata store')
-    const patch = runningGenerations(facts.register, stored.order ?? [], available('idents'))
+    const idents = available('idents')
+    // A write could then replace the better value in their memory.
+    const areNodesAhead = idents.values().some((ident) => cachedVersion(ident, 'nodes_config') > version)
+    const patch = areNodesAhead ? [] : runningGenerations(facts.register, stored.order ?? [], idents)
     const repair = patchStep('Register the generations that run.', 'nodes_config', version, patch)
     report('register-behind', data, {
       severity: 'critical',

@@ -1,7 +1,8 @@
 import { facts } from '@restate-preflight/core'
 import type { RegisteredNode, ReplicationProperty } from '@restate-preflight/core/model'
-import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { clusterBuilder, findingsIn, unprovisionedBuilder } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
+import { expect, it } from 'vitest'
 import { spread } from '../../../test/locations.ts'
 import { logServersLocated } from './log-servers-located.ts'
 
@@ -63,4 +64,12 @@ checkTester(logServersLocated, {
     },
   ],
   skipped: [{ name: 'a cluster that is not provisioned', snapshot: unprovisionedBuilder() }],
+})
+
+it.each([
+  [['eu.a', 'eu.b', ''], 'set-storage-state'],
+  [['', '', ''], '--log-replication'],
+])('with the locations %j, offers only %s', (locations, way) => {
+  const advice = JSON.stringify(findingsIn(logServersLocated, with3({ zone: 2 }, locations).build()))
+  expect(new Set(advice.match(/set-storage-state|--log-replication/g))).toEqual(new Set([way]))
 })

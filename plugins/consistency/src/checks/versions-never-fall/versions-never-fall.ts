@@ -1,6 +1,6 @@
 import { defineCheck, facts, restatectl } from '@restate-preflight/core'
 import { cachedKeys, isCachedKey } from '@restate-preflight/core/helpers'
-import { envelopeIsWrong, storeIsBehind } from '../../causes.ts'
+import { envelopeIsWrong, epochIsLost, storeIsBehind } from '../../causes.ts'
 import { isOtherCluster } from '../../other-cluster.ts'
 import { keepRunning, raiseVersion } from '../../repairs.ts'
 
@@ -77,7 +77,8 @@ export const versionsNeverFall = defineCheck({
       return report('version-fell', { ...data, after }, { magnitude, follows: [envelopeIsWrong(key)] })
     // Other checks compare the epoch itself, so a higher version hides nothing.
     const isEpoch = key.startsWith('pp_epoch_') && stored.failure === null
+    const causes = isEpoch && follows.length === 0 ? [epochIsLost(key.slice('pp_epoch_'.length))] : follows
     const fix = [keepRunning, raiseVersion(key, after, before)]
-    report('version-fell', { ...data, after }, { magnitude, follows, ...(isEpoch && { fix }) })
+    report('version-fell', { ...data, after }, { magnitude, follows: causes, ...(isEpoch && { fix }) })
   },
 })

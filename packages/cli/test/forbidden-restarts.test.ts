@@ -1,0 +1,29 @@
+import { facts } from '@restate-preflight/core'
+import { clusterBuilder } from '@restate-preflight/testkit'
+import { expect, it } from 'vitest'
+import { judge } from './judge.ts'
+
+/** The advice for this fault is a restart of N3. */
+const lagging = () =>
+  clusterBuilder().change(
+    facts.ident,
+    (ident) => ({ ...ident, cachedVersions: { ...ident.cachedVersions, logs: 1 } }),
+    'N3',
+  )
+
+it('puts a lost epoch before a more severe finding, and advises no restart until it is repaired', async () => {
+  const damaged = lagging()
+    .change(facts.epoch, (epoch) => epoch && { ...epoch, epoch: '0' }, '0')
+    .change(facts.partitionTable, (table) => ({
+      ...table,
+      partitions: table.partitions.map((one) => (one.id === 0 ? { ...one, start: '1' } : one)),
+    }))
+  const [usual, report] = await Promise.all([judge(lagging().build()), judge(damaged.build())])
+  expect(JSON.stringify(usual.findings)).toContain('restart it')
+  expect(JSON.stringify(report.findings)).not.toContain('restart it')
+  expect(report.findings.slice(0, 2)).toMatchObject([
+    { message: 'epoch-unknown-to-store', severity: 'high', keepNodesRunning: true },
+    { message: 'gap', severity: 'critical' },
+  ])
+  expect(report.cluster.impact.effect).toMatch(/^Do not restart any node/)
+})
