@@ -1,7 +1,8 @@
 import { facts } from '@restate-preflight/core'
-import { addressOf, clusterBuilder, findingsIn, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { addressOf, clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
 import { expect, it } from 'vitest'
+import { findingsIn } from '../../../test/re-check.ts'
 import { generationCurrent } from './generation-current.ts'
 
 const registeredGeneration = (generation: number) =>

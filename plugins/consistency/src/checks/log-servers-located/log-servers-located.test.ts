@@ -1,9 +1,10 @@
 import { facts } from '@restate-preflight/core'
 import type { RegisteredNode, ReplicationProperty } from '@restate-preflight/core/model'
-import { clusterBuilder, findingsIn, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
 import { expect, it } from 'vitest'
 import { spread } from '../../../test/locations.ts'
+import { findingsIn } from '../../../test/re-check.ts'
 import { logServersLocated } from './log-servers-located.ts'
 
 const with3 = (
