@@ -85,7 +85,7 @@ describe('a cluster of three nodes and 24 partitions', () => {
     ])
     const [program, ...words] = provisioning?.plan?.command.split(' ') ?? []
     expect(program).toBe('restatectl')
-    const { stdout } = await cluster.restatectl([...words, '--replication', '2', '--yes'])
+    const { stdout } = await cluster.restatectl([...words, '--yes'])
     expect(stdout).toContain('successfully provisioned')
     await cluster.waitUntilServing({ settled: false })
     await vi.waitFor(async () => {

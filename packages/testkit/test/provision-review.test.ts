@@ -50,7 +50,7 @@ describe('the review before provisioning', () => {
       logReplication: 2,
       partitionReplication: 2,
       partitions: 24,
-      command: `restatectl provision --address ${addressOf(1)} --log-provider replicated`,
+      command: `restatectl provision --address ${addressOf(1)} --log-provider replicated --log-replication 2 --partition-replication 2`,
     })
     expect(
       nextSteps
@@ -58,7 +58,9 @@ describe('the review before provisioning', () => {
         .join('\n')
         .match(/restatectl provision/g),
     ).toHaveLength(1)
-    expect(nextSteps.at(-2)?.command).toBe(plan?.command)
+    expect(nextSteps.at(-2)?.command).toBe(
+      `restatectl provision --address ${addressOf(1)} --log-provider replicated`,
+    )
     expect(nextSteps.at(-1)).toEqual({
       text: 'Then wait:',
       command: `restate-preflight wait --for serving -s ${addressOf(1)}`,

@@ -2,7 +2,7 @@ import { type Command, commandText, restatectl } from '../advice/command.ts'
 import { agree, counted } from '../words/words.ts'
 import type { AnsweringNode, ReviewLine } from './review-line.ts'
 
-/** The command that provisions the cluster. It leaves the replication and the number of partitions to the settings of the node. */
+/** How to provision the cluster. The number of partitions is left to the settings of the node. */
 export interface ProvisionPlan {
   readonly address: string
   /** This field and the next are the recommended minimum. */
@@ -10,6 +10,7 @@ export interface ProvisionPlan {
   readonly partitionReplication: number
   /** The default of Restate, which applies unless the node sets `default-num-partitions`. */
   readonly partitions: number
+  /** For scripts, which cannot review the settings of the node. It asks for two copies where possible, even if the node is configured with more. */
   readonly command: string
 }
 
@@ -41,14 +42,27 @@ export const planProvision = (
     partitions: defaultPartitions,
   }
   return {
-    plan: { ...plan, command: commandText(provisionCommand(plan)) },
+    plan: { ...plan, command: commandText(provisionCommand(plan, flagsForScripts(plan))) },
     line,
   }
 }
 
 /** The command of a plan. A flag would override `default-replication`, which a node does not show before it is provisioned. */
-export const provisionCommand = (plan: Omit<ProvisionPlan, 'command'>): Command =>
-  restatectl('provision', '--address', plan.address, '--log-provider', 'replicated')
+export const provisionCommand = (
+  plan: Omit<ProvisionPlan, 'command'>,
+  flags: readonly string[] = [],
+): Command => restatectl('provision', '--address', plan.address, '--log-provider', 'replicated', ...flags)
+
+/** Without a flag, a script would get Restate's default of one copy. */
+const flagsForScripts = ({
+  logReplication,
+  partitionReplication,
+}: Omit<ProvisionPlan, 'command'>): readonly string[] => {
+  const flags: string[] = []
+  if (logReplication > 1) flags.push('--log-replication', String(logReplication))
+  if (partitionReplication > 1) flags.push('--partition-replication', String(partitionReplication))
+  return flags
+}
 
 /** Two copies if there are two or more nodes, which is the usual choice. `restatectl config set` can increase it later. */
 const copiesFor = (nodes: number): number => Math.min(nodes, 2)
