@@ -120,7 +120,9 @@ const whyNoGrade = ({ name, checks, lowering, isCovered }: PluginResults, report
   if (lowering.some((one) => one.causedBy === null && compareSeverity(one.severity, 'high') >= 0)) return null
   if (checks.every(({ targets }) => targets.judged === 0)) return 'no check could run'
   if (!isCovered) return 'some checks could not run'
-  return name === 'services' && lowering.length === 0 ? whyNothingToExamine(report) : null
+  if (lowering.length > 0) return null
+  if (name === 'health' && report.cluster.nodes.length === 0) return 'no node was checked'
+  return name === 'services' ? whyNothingToExamine(report) : null
 }
 
 /** The checks of services pass if they find no bad call, which says nothing without calls. */
