@@ -2,104 +2,38 @@
 import { existsSync } from 'node:fs'
 import { mkdir, readFile, realpath, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import {
-  developerAt,
-  restateBinary,
-  serveEndpoint,
-  serveServices,
-  startCluster,
-} from '@restate-preflight/local-cluster'
+import { restateBinary, serveServices } from '@restate-preflight/local-cluster'
 import { until } from '@restate-preflight/local-cluster/harness'
-import {
-  type Context,
-  object,
-  type ObjectContext,
-  service,
-  TerminalError,
-  workflow,
-} from '@restatedev/restate-sdk'
+import { object, type ObjectContext, TerminalError, workflow } from '@restatedev/restate-sdk'
 import * as olderSdk from 'restate-sdk-1-14'
 import { execa } from 'execa'
-import { afterAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { binary, fixture, preflight } from '../src/preflight.ts'
 import { program } from '../src/program.ts'
+import {
+  adminUrl,
+  after,
+  allAre,
+  callOften,
+  cart,
+  developer,
+  type Handler,
+  ingressUrl,
+  latestOf,
+  release,
+  releaseOlder,
+  resources,
+  rollBack,
+  run,
+  send,
+  serve,
+  succeeded,
+  throws,
+  verify,
+  works,
+} from '../src/rollback-server.ts'
 
-const shellcheck = program('ShellCheck', 'shellcheck')
 const busybox = program('BusyBox', 'busybox')
-const resources = new AsyncDisposableStack()
-afterAll(() => resources.disposeAsync())
-const cluster = resources.use(await startCluster({ driver: 'processes', nodes: 1 }))
-await cluster.provision({ partitions: 1 })
-await cluster.waitUntilServing({ settled: false })
-const { adminUrl, ingressUrl } = cluster.node('n1')
-const developer = developerAt(cluster.node('n1'))
-
-type Handler = (context: Context, item: number) => Promise<unknown>
-type Services = Parameters<typeof serveServices>[0]
-
-/** A first step pins the call. Calls with a negative item are healthy, and sleep. */
-const after =
-  (rest: Handler): Handler =>
-  async (context, item) => {
-    await context.run('reserve', () => undefined)
-    return item < 0 ? context.sleep(3_600_000) : rest(context, item)
-  }
-const works = after((context) => context.run('price', () => 1))
-const throws = after((context) => context.run('price', () => Promise.reject(new TypeError('no price list'))))
-
-const cart = (name: string, add: Handler, others = {}) => service({ name, handlers: { add, ...others } })
-const serve = async (...services: Services) => resources.use(await serveServices(services))
-const release = async (...services: Services) => developer.register(await serve(...services))
-const releaseOlder = async (...services: olderSdk.ServiceDefinition<string, unknown>[]) => {
-  const handler = olderSdk.createEndpointHandler({ services, logger: () => undefined })
-  return developer.register(resources.use(await serveEndpoint(handler)))
-}
-
-const callOften = async (target: string): Promise<void> => {
-  await until('the service answers', () =>
-    developer.call(target, 1).then(
-      () => true,
-      () => false,
-    ),
-  )
-  for (let count = 0; count < 25; count++) await developer.call(target, 1)
-}
-const send = (target: string, count = 6, input = 1) =>
-  Promise.all(Array.from({ length: count }, () => developer.send(target, { input })))
-const allAre = (ids: readonly string[], condition: string) =>
-  until(condition, async () => {
-    const rows = await developer.sql(
-      `SELECT id FROM sys_invocation WHERE id IN ('${ids.join("', '")}') AND ${condition}`,
-    )
-    return rows.length === ids.length
-  })
-const succeeded = "completion_result = 'success'"
-const latestOf = (name: string) => developer.admin('GET', `/services/${name}`)
-
-const run = async (command: string, ...args: readonly string[]) => {
-  const { exitCode, stdout, stderr } = await preflight([command, '--admin-url', adminUrl, ...args])
-  return { exitCode, text: `${stdout} ${stderr}`.replaceAll(/\s+/g, ' ') }
-}
-
-const verify = async (name: string, ...args: readonly string[]) => {
-  const result = await run('verify', name, '-o', `sh=${name}.sh`, ...args)
-  if (shellcheck.skip === undefined) await execa(shellcheck.path, [fixture(`${name}.sh`)])
-  return result
-}
-
-const rollBack = async (name: string, args: readonly string[] = [], bin = dirname(restateBinary())) => {
-  const { exitCode, all } = await execa('sh', [`${name}.sh`, ...args], {
-    cwd: fixture(''),
-    env: { PATH: `${bin}:${dirname(process.execPath)}:/usr/bin:/bin`, HOME: fixture('') },
-    extendEnv: false,
-    stdin: 'ignore',
-    all: true,
-    reject: false,
-    detached: true,
-    timeout: 300_000,
-  })
-  return { exitCode, text: all.replaceAll(/\s+/g, ' ') }
-}
 
 const result = (exitCode: number, text: string | RegExp = '') => ({
   exitCode,

@@ -4,55 +4,7 @@ import { errorRecord, type Finding, severities, type Severity } from '@restate-p
 import type { GatePolicy, PolicyRules } from './verdict.ts'
 import { gateOf, isAwaited, type GateEvidence } from './gate.ts'
 import type { CheckReport } from './report.ts'
-
-const found = (severity: Severity, details: Partial<Finding> = {}) =>
-  ({
-    check: `test/${severity}`,
-    severity,
-    confirmation: 'confirmed',
-    waiver: null,
-    causedBy: null,
-    ...details,
-  }) as Finding
-
-const check = (id: string, details: Partial<CheckReport> = {}) =>
-  ({
-    id,
-    plugin: id.split('/')[0],
-    outcome: 'pass',
-    required: true,
-    unknown: [],
-    targets: { applicable: 1, judged: 1, affected: 0 },
-    ...details,
-  }) as CheckReport
-
-const skipped = { outcome: 'skipped', targets: { applicable: 0, judged: 0, affected: 0 } } as const
-
-const nowMs = Date.parse('2026-11-24T12:00:00.000Z')
-
-const evidence = (details: Partial<GateEvidence> = {}): GateEvidence => ({
-  findings: [],
-  checks: [check('health/a'), check('health/b')],
-  coverage: 1,
-  partitions: { source: null, isNeeded: false },
-  state: 'serving',
-  abortedBy: null,
-  nowMs,
-  ageMs: 0,
-  ...details,
-})
-
-const policy = (rules: PolicyRules = {}, more: Partial<GatePolicy> = {}): GatePolicy => ({
-  failOn: 'high',
-  failOnUnknown: 'never',
-  policy: rules,
-  ...more,
-})
-
-const broken = (own: GateEvidence, by: GatePolicy): readonly string[] =>
-  gateOf(own, by)
-    .gate.rules.filter(({ held }) => !held)
-    .map(({ name, limit, actual }) => `${name} ${limit} ${actual}`)
+import { broken, check, evidence, found, policy, skipped } from '../../test/gates.ts'
 
 const waived = found('high', {
   id: 'f-waived',
