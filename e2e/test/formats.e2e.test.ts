@@ -106,8 +106,10 @@ describe('the exit code', () => {
       preflight(['gate', ...from, '-o', 'pretty', ...deploy]),
     ])
     const report = `${check.stdout} · ./deploy.sh was not run`
-    expect(gate).toMatchObject({ exitCode: 1, stdout: '', stderr: report })
-    expect(asked).toMatchObject({ exitCode: 1, stdout: report, stderr: '' })
+    const age = expect.stringMatching(/^.*node-killed\.json is .* old\. .*$/)
+    expect(gate).toMatchObject({ exitCode: 1, stdout: '' })
+    expect(gate.stderr.split('\n')).toEqual([age, ...report.split('\n')])
+    expect(asked).toMatchObject({ exitCode: 1, stdout: report, stderr: age })
   })
 
   // Linux has a file that is always full.

@@ -153,10 +153,16 @@ describe('help and version', () => {
     expect((await preflight(['version'])).stdout).toBe(version.stdout)
   })
 
-  it('start with five tasks', async () => {
+  it('start with the three uses', async () => {
     const { exitCode, stdout } = await preflight([])
     expect(exitCode).toBe(0)
-    expect(stdout.match(/\?\n {2}\$ restate-preflight /g)).toHaveLength(5)
+    expect(stdout.match(/(?<=\$ restate-preflight )\S+/g)).toEqual([
+      'gate',
+      'check',
+      'plugin',
+      'check',
+      'can-i',
+    ])
   })
 
   it('show only the flags of one question of can-i', async () => {

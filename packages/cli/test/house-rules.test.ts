@@ -129,7 +129,7 @@ it('asks about a freeze when it uses the report of an earlier check', async () =
 describe('a refusal', () => {
   it('has the words of a freeze, and the way out', async () => {
     const text = pretty((await gate(freeze)).report, { program: './deploy' })
-    expect(text).toMatch(/^✗ \S+: [^]*✗ acme +C +1 medium\n[^]*MEDIUM {2}No register of 0 services/)
+    expect(text).toMatch(/^✗ \S+: [^]*✗ acme +C +1 failed\n[^]*MEDIUM {2}No register of 0 services/)
     expect(text).toContain('→ Ask the release manager.')
     expect(text.split('\n').slice(-3, -1)).toEqual([
       '→ To deploy anyway, add `--skip acme/rule`.',

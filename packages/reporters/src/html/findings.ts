@@ -1,4 +1,4 @@
-import { type Action, counted, type Finding, type NameOf } from '@restate-preflight/core'
+import { type Action, agree, counted, type Finding, type NameOf } from '@restate-preflight/core'
 import {
   actionText,
   capitalized,
@@ -39,7 +39,10 @@ export const findingsSection = (report: Report): Markup => {
     others === undefined
       ? null
       : html`<details>
-          <summary>${counted(others.length, 'other finding')}</summary>
+          <summary>
+            ${counted(others.length, 'finding')} that ${agree(others.length, 'does', 'do')} not affect the
+            result
+          </summary>
           ${others.map((finding) => findingCard(finding, report))}
         </details>`,
     left > 0

@@ -1,4 +1,4 @@
-import { counted, type Finding } from '@restate-preflight/core'
+import { agree, counted, type Finding } from '@restate-preflight/core'
 import type { Report, StatusReport } from '@restate-preflight/engine'
 import { actionText, firstSteps } from '@restate-preflight/core/host'
 import type { Headline } from '@restate-preflight/reporters'
@@ -183,7 +183,10 @@ const findingsSection = (report: Report, isChanging: boolean): Markup | null => 
     others.length === 0
       ? null
       : html`<details id="others">
-          <summary>${counted(others.length, 'other finding')}</summary>
+          <summary>
+            ${counted(others.length, 'finding')} that ${agree(others.length, 'does', 'do')} not affect the
+            result
+          </summary>
           ${articles(others)}
         </details>`,
   )
