@@ -2,7 +2,11 @@ import { existsSync, globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 const block = /(?<=<!-- screen: (?<name>[\w-]+)(?: (?<command>[^>]+))? -->\n)[^]*?(?=<!-- \/screen -->)/g
-const goldenFiles = ['packages/cli/test/screens', 'packages/reporters/test/golden/pages']
+const goldenFiles = [
+  'packages/cli/test/screens',
+  'packages/reporters/test/golden/pages',
+  'e2e/recorded/screens',
+]
 const places = [
   'README.md',
   'packages/*/README.md',
@@ -12,7 +16,7 @@ const places = [
 /**
  * Updates the screens in Markdown files. Between `<!-- screen: NAME -->` and `<!-- /screen -->`, they contain the output of
  * `check` for the cluster NAME, or with `<!-- screen: NAME status -->` the output of `status`, and likewise of other commands in its
- * golden file.
+ * golden file. `<!-- screen: NAME text -->` is a text without a command.
  */
 export const pagesWithScreens = (root: string): ReadonlyMap<string, string> =>
   new Map(
@@ -38,5 +42,6 @@ export const withScreens = (page: string, folders: readonly string[]): string =>
       .findLast((part) => part.startsWith(`${command} ─`))
     if (screen === undefined) throw new Error(`no golden file has the screen "${name} ${command}"`)
     const output = screen.slice(screen.indexOf('\n')).trim()
+    if (command === 'text') return `\n\`\`\`text\n${output}\n\`\`\`\n\n`
     return `\n\`\`\`console\n$ restate-preflight ${command}\n${output}\n\`\`\`\n\n`
   })

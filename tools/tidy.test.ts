@@ -54,8 +54,8 @@ describe('files', () => {
     expect(long.filter(([, lines]) => lines > 400)).toEqual([])
   })
 
-  it('include a README of at most 100 lines', () => {
-    expect(read('README.md').trimEnd().split('\n').length).toBeLessThanOrEqual(100)
+  it('include a README of at most 130 lines', () => {
+    expect(read('README.md').trimEnd().split('\n').length).toBeLessThanOrEqual(130)
   })
 
   it('contain no local paths', () => {

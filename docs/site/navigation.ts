@@ -19,7 +19,10 @@ export const topNavigation = (): DefaultTheme.NavItem[] =>
   sections.map(({ folder, title }) => ({ text: title, link: `/${folder}/`, activeMatch: `^/${folder}/` }))
 
 const itemsOf = (pages: readonly Page[], prefix: string): Item[] => {
-  const here = pages.filter(({ path }) => !path.slice(prefix.length).includes('/'))
+  const { here = [], schemas = [] } = Object.groupBy(
+    pages.filter(({ path }) => !path.slice(prefix.length).includes('/')),
+    ({ path }) => (path.startsWith('reference/schema-') ? 'schemas' : 'here'),
+  )
   const folders = [
     ...new Set(
       pages.flatMap(({ path }) => {
@@ -29,7 +32,7 @@ const itemsOf = (pages: readonly Page[], prefix: string): Item[] => {
     ),
   ]
   const left = folders.filter((folder) => !here.some(({ path }) => path === `${prefix}${folder}.md`))
-  return [
+  const items: Item[] = [
     ...here
       .toSorted((a, b) => orderOf(a).localeCompare(orderOf(b), 'en'))
       .map((page) => pageItem(page, pages, prefix)),
@@ -42,6 +45,13 @@ const itemsOf = (pages: readonly Page[], prefix: string): Item[] => {
       ),
     })),
   ]
+  if (schemas.length > 0)
+    items.push({
+      text: 'JSON schemas',
+      collapsed: true,
+      items: schemas.map((page) => pageItem(page, pages, prefix)),
+    })
+  return items
 }
 
 /** Decision records by number, all other pages by title. */

@@ -9,3 +9,10 @@ export const blockOf = async (guide: string, text: string): Promise<string> => {
   if (block === undefined) throw new Error(`${guide}.md has no code block with "${text}"`)
   return block
 }
+
+/** The code of all blocks of the README in this language. */
+export const readmeBlocks = async (language: string): Promise<string> => {
+  const readme = await readFile(join(repository, 'README.md'), 'utf8')
+  const blocks = readme.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\``, 'gms'))
+  return Array.from(blocks, ([, code]) => code).join('')
+}

@@ -1,29 +1,23 @@
-/** Runs the commands and the rule of the README as they are printed. In CI, testcontainers starts the cluster. */
-import { copyFile, mkdir, mkdtempDisposable, readFile, writeFile } from 'node:fs/promises'
+/** Runs the commands and the rule of the README as they are printed. If Docker works, testcontainers starts the cluster. */
+import { copyFile, mkdir, mkdtempDisposable, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { basename, delimiter, join } from 'node:path'
-import { startCluster } from '@restate-preflight/local-cluster'
+import { findFreePorts, startClusterAnywhere } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
 import { expect, inject, it } from 'vitest'
-import { repository } from '../src/action-runner.ts'
 import { eventually } from '../src/eventually.ts'
+import { readmeBlocks } from '../src/guides.ts'
 import { apartFromPace } from '../src/preflight.ts'
 
-const readme = await readFile(join(repository, 'README.md'), 'utf8')
-const blocks = (language: string) =>
-  Array.from(readme.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\``, 'gms')), ([, code = '']) => code)
-
-it('installs from the package file, checks a cluster, and serves the three uses', async () => {
+it('installs from the package file, checks a cluster, and serves the three uses', async ({ annotate }) => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'preflight-readme-'))
-  await using cluster = await startCluster({ nodes: 1 })
+  await using cluster = await startClusterAnywhere({ nodes: 1 }, annotate)
   await cluster.provision({ partitions: 2 })
   await cluster.waitUntilServing({ settled: false })
   const at = (...names: readonly string[]) => join(folder.path, ...names)
   await mkdir(at('release'))
   await copyFile(inject('tarball'), at('release', basename(inject('tarball'))))
-  await writeFile(at('deploy'), '#!/bin/sh\necho deployed\n', { mode: 0o755 })
-  await writeFile(at('rules.yaml'), /`rules\.yaml` is `(.+?)`/.exec(readme)?.[1] ?? '')
-  await writeFile(at('rules.ts'), blocks('ts').join(''))
+  await writeFile(at('deploy.sh'), '#!/bin/sh\necho deployed\n', { mode: 0o755 })
   const env = {
     PATH: [at('global/bin'), process.env['PATH']].join(delimiter),
     XDG_STATE_HOME: at('state'),
@@ -40,10 +34,8 @@ it('installs from the package file, checks a cluster, and serves the three uses'
       timeout: 180_000,
     })
   // The scripts of the checkout have their own steps in CI.
-  const lines = blocks('sh').flatMap((code) =>
-    code.split('\n').filter((line) => !/^$|^npm (?:run|test)/.test(line)),
-  )
-  const [install, check, gate, audit, serve, withRules, ...others] = lines
+  const lines = (await readmeBlocks('sh')).split('\n').filter((line) => !/^$|^npm (?:run|test)/.test(line))
+  const [install, check, gate, audit, serve, ...others] = lines
   expect(others).toEqual([])
 
   expect(await run(install)).toMatchObject({ exitCode: 0 })
@@ -54,13 +46,18 @@ it('installs from the package file, checks a cluster, and serves the three uses'
   expect(await run(gate)).toMatchObject({ exitCode: 0, stdout: 'deployed' })
   expect(await run(audit)).toMatchObject({ exitCode: 0 })
   expect((await run('restate-preflight history -o json')).stdout).toContain(cluster.name)
-  const refused = await run(withRules)
+  await writeFile(at('restate-preflight.config.yaml'), await readmeBlocks('yaml'))
+  await writeFile(at('rules.ts'), await readmeBlocks('ts'))
+  const refused = await run(gate)
   expect(refused).toMatchObject({ exitCode: 1, stdout: '' })
   expect(refused.stderr).toMatch(/There are fewer than three nodes[^]*Add a node\./)
 
-  const serving = run(serve)
+  await rm(at('restate-preflight.config.yaml'))
+  // The default port may be in use on this machine.
+  const listen = `127.0.0.1:${(await findFreePorts(1))[0]}`
+  const serving = run(serve?.replace(' -s ', ` --listen ${listen} -s `))
   try {
-    const dashboard = async () => (await fetch('http://127.0.0.1:9122/api/clusters')).json()
+    const dashboard = async () => (await fetch(`http://${listen}/api/clusters`)).json()
     await expect.poll(dashboard, { ...eventually, interval: 500 }).toMatchObject([{ healthy: true }])
   } finally {
     serving.kill()

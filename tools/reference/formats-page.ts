@@ -17,4 +17,13 @@ export const formatsPage = (schemas: readonly string[]): Promise<string> =>
     ),
     '## JSON',
     `The fields of each schema: ${schemas.map((name) => `[${name}](schema-${name}.md)`).join(', ')}.`,
+    '## Signatures',
+    'Reports are not signed. To prove that a report was not changed between two jobs, use the tools of your pipeline:',
+    [
+      '```sh',
+      'cosign sign-blob --yes --key cosign.key --bundle report.json.bundle report.json   # after check',
+      'cosign verify-blob --key cosign.pub --bundle report.json.bundle report.json       # before gate',
+      '```',
+    ].join('\n'),
+    'On GitHub, you can use `actions/attest-build-provenance` and `gh attestation verify` instead.',
   )

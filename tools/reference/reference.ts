@@ -12,6 +12,7 @@ import { faultMatrixPage } from './fault-matrix-page.ts'
 import { formatsPage } from './formats-page.ts'
 import { judgePage } from './judge-page.ts'
 import { messagesPage } from './messages-page.ts'
+import { metricsPage } from './metrics-page.ts'
 import { schemaPage } from './schema-page.ts'
 import { sdksPage } from './sdks-page.ts'
 
@@ -34,6 +35,7 @@ export const referencePages = async (
     ['judge', judgePage()],
     ['messages', messagesPage(checks, pageOf)],
     ['metadata-fields', metadataFieldsPage(root)],
+    ['metrics', metricsPage(root)],
     ['sdks', sdksPage()],
     ...[...reportSchemas()].map(
       ([name, schema], index, all) =>

@@ -1,5 +1,5 @@
 # Deploys a new version of a service: asks, registers, verifies, and removes the old deployment. The runner needs only the Admin API.
-# Set RESTATE_AUTH_TOKEN as a masked CI/CD variable. The package file of restate-preflight is committed to the repository.
+# Set RESTATE_AUTH_TOKEN as a masked CI/CD variable. The tarball of restate-preflight is committed to the repository.
 stages: [start, gate, register, verify, remove]
 
 variables:

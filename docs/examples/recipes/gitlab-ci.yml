@@ -1,5 +1,5 @@
 # Checks the cluster before a deployment. The runner must be able to reach the fabric ports of the nodes.
-# The package file of restate-preflight is committed to the repository of the pipeline.
+# The tarball of restate-preflight is committed to the repository of the pipeline.
 stages: [gate, deploy]
 
 preflight:
@@ -10,7 +10,7 @@ preflight:
   before_script:
     - if [ -f package-lock.json ]; then npm ci; fi # installs your plugins
   script:
-    - npx --yes --package ./restate-preflight-0.1.5.tgz restate-preflight gate pre-deploy -o pretty -o json=report.json -o junit=preflight.xml -- true
+    - npx --yes --package ./restate-preflight-0.1.5.tgz restate-preflight gate pre-deploy -o pretty -o json=report.json -o junit=preflight.xml
   artifacts:
     when: always
     paths: [report.json]

@@ -60,14 +60,6 @@ describe.each(scenarios)('the screens of the real cluster %s', (scenario) => {
   })
 })
 
-it('shows the cluster of the tutorial as in the README', async () => {
-  const file = new URL('../../../e2e/recorded/tutorial/node-killed.json', import.meta.url)
-  const snapshot = parseRecording(readFileSync(file, 'utf8'), 'node-killed')
-  const screen = pretty(copied(await judge(snapshot)), { width: 80 })
-  const title = `── check -s ${snapshot.addresses.join()} `.padEnd(80, '─')
-  await expect(`${title}\n${screen}`).toMatchFileSnapshot('./screens/readme.txt')
-})
-
 describe('the report of a healthy cluster', () => {
   const withNotes = async (count: number) => {
     const note = (index: number) =>

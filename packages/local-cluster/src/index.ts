@@ -11,6 +11,7 @@ export { keepEvidence } from './evidence.ts'
 export { getMetadata } from './raw-metadata.ts'
 export { failed } from './restatectl.ts'
 export { whyNoContainers } from './containers/engine.ts'
+export { buildServerImage } from './containers/image.ts'
 export { mountDisk, type Disk } from './small-disk.ts'
 export { serveRestarts, type RestartService } from './restart-service.ts'
 export {

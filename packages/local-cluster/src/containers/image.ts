@@ -3,13 +3,14 @@ import { copyFile, mkdir, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { rootCertificates } from 'node:tls'
 import { serverBinary } from '../binaries.ts'
-import type { RunnableVersion } from '../versions.ts'
+import { defaultVersion, type RunnableVersion } from '../versions.ts'
 import type { Docker } from './docker.ts'
 
 /** The server is a static binary. The image only needs CA certificates in addition, because the server panics without them. */
 const DOCKERFILE = `FROM scratch
 COPY ca-certificates.crt /etc/ssl/certs/ca-certificates.crt
 COPY restate-server /restate-server
+ENV RESTATE_DISABLE_TELEMETRY=true
 ENTRYPOINT ["/restate-server"]
 `
 
@@ -44,6 +45,13 @@ export async function serverImage(
     await rm(context, { recursive: true, force: true })
   }
   return image
+}
+
+/** The image of the default version, for tests that start their own container. */
+export async function buildServerImage(scratchDir: string): Promise<string> {
+  const { getContainerRuntimeClient } = await import('testcontainers')
+  const { dockerode } = (await getContainerRuntimeClient()).container
+  return serverImage(dockerode, defaultVersion, scratchDir, AbortSignal.timeout(300_000))
 }
 
 async function exists(docker: Docker, image: string): Promise<boolean> {
