@@ -140,7 +140,11 @@ export const edits: Readonly<Record<string, Edit>> = {
   },
   'forced-seal': { make: sealBelowTail, cause: lostSegment },
   'removed-log': { make: unset('bifrost_config', '/logs/0'), cause: /bifrost_config.*log \d/ },
-  'moved-segment': { make: set('bifrost_config', '/logs/0/1/chain/1/0', 2), cause: /base LSN/ },
+  'moved-segment': {
+    make: ({ cluster }) =>
+      cluster.patchMetadata('bifrost_config', '[{"op":"replace","path":"/logs/0/1/chain/1/0","value":2}]'),
+    cause: /base LSN/,
+  },
   'removed-first-segment': { make: unset('bifrost_config', '/logs/0/1/chain/0'), cause: /trimmed/ },
   'other-nodeset': {
     make: replace('bifrost_config', /nodeset\\":\[[\d,]+\]/g, () => String.raw`nodeset\":[7,8,9]`),

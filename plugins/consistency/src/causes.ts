@@ -34,6 +34,12 @@ export const storeIsBehind = (key: string): Cause => ({
   target: { kind: 'metadata-key', id: key },
 })
 
+/** The stored value of the key cannot be decoded. */
+export const isUndecodable = (key: string): Cause => ({
+  check: 'consistency/metadata-decodable',
+  target: { kind: 'metadata-key', id: key },
+})
+
 /** The key has a change that Restate never makes. */
 export const wasEdited = (key: string): Cause => ({
   check: 'consistency/metadata-not-edited',

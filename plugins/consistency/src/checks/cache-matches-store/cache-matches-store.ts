@@ -1,7 +1,7 @@
 import { defineCheck, facts, type Fact, restatectl, type Target } from '@restate-preflight/core'
 import { cachedKeys, cachedVersion } from '@restate-preflight/core/helpers'
 import type { DecodeFailure } from '@restate-preflight/core/model'
-import { ifAllAreDown } from '../../causes.ts'
+import { ifAllAreDown, isUndecodable } from '../../causes.ts'
 import { isRegistered, notRegistered } from '../../registered.ts'
 import { agreedVersion, checkAgain, keepRunning, writeBack } from '../../repairs.ts'
 import { undecoded } from '../../undecoded.ts'
@@ -79,7 +79,13 @@ export const cacheMatchesStore = defineCheck({
         // restatectl only replaces a value that it can read. After several refused writes, the cached value is not the last good one for certain.
         const canWriteBack = failure === null && agreedVersion(key, nodes, available('ident')) === stored - 1
         const fix = [keepRunning, ...writeBack(key, cached, stored), checkAgain]
-        report('value-refused', data, { targets, severity: 'critical', ...(canWriteBack && { fix }) })
+        const follows = failure === null ? [] : [isUndecodable(key)]
+        report('value-refused', data, {
+          targets,
+          severity: 'critical',
+          follows,
+          ...(canWriteBack && { fix }),
+        })
       } else {
         const follows = ifAllAreDown(lifecycle, [target.id])
         report('cache-lags', { node: target.id, key, cached, stored }, { targets, follows })

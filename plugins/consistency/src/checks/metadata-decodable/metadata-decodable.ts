@@ -24,7 +24,7 @@ export const metadataDecodable = defineCheck({
           text: 'Check whether Restate can read the value:',
           command: restatectl('metadata', 'get', '--key', '{key}'),
         },
-        'If Restate can read it, update restate-preflight. If not, the value is damaged. Ask the Restate team for help to restore it.',
+        'If the value is shown, correct {path}, or update restate-preflight. If not, the value is damaged. Ask the Restate team for help to restore it.',
       ],
     },
   },

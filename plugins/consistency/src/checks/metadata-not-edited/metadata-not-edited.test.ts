@@ -208,12 +208,23 @@ describe('the patch for a lost segment', () => {
     ])
   })
 
+  it('restores only the nodeset of a segment that is still there, and keeps later segments', () => {
+    expect(patchFor(withChain(15, first, segment(1, 10, [7]), segment(2, 20)))).toMatchObject([
+      { op: 'add', path: '/logs/1/1/chain/0/1/params' },
+      { op: 'add', path: '/logs/1/1/chain/1/1/params', value: params },
+    ])
+  })
+
   it.each([
     ['a later segment is lost too', withRecords(later(), { segment: 2 })],
+    [
+      'its whole log is lost',
+      withChain(11).change(facts.logs, (value) => ({ ...value, logs: value.logs.slice(1) })),
+    ],
     ['it is sealed', withRecords(later(), { segment: 1, isSealed: true })],
     [
       'Restate has continued the edited log',
-      withRecords(withChain(15, first, segment(1, 10, [1, 2])), { segment: 1 }),
+      withRecords(withChain(15, first, segment(1, 12)), { segment: 1 }),
     ],
     ['the log servers were not read', later().lose(facts.logletTails, 'cluster', 'RP4011')],
   ])('is empty if %s', (_, damaged) => {

@@ -4,7 +4,6 @@ import {
   formatNodeId,
   type Log,
   type LogletTails,
-  type Logs,
   type NodesConfiguration,
   type PartitionTable,
   type Segment,
@@ -36,13 +35,18 @@ export const undoPatch = (
     return forNames(good.value, now.value, changed, order)
   if (good.kind !== 'logs' || now.kind !== good.kind) return []
   const isOnlyWrite = now.value.version === good.value.version + 1
-  const logs = good.value.logs.filter(
-    (log) =>
-      changed.has(String(log.id)) &&
-      !log.chain.some(isLossy) &&
-      (isOnlyWrite || isStillCurrent(log, now.value, tails)),
+  const logs = good.value.logs.filter((log) => changed.has(String(log.id)) && !log.chain.some(isLossy))
+  return fitting(
+    logs.map((log) => {
+      const stored = logWithId(now.value, String(log.id))?.chain
+      // Restate creates a removed log again within seconds, and its replicas then mark themselves as broken on disk.
+      if (stored === undefined || !order.includes(log.id)) return []
+      const path = `/logs/${order.indexOf(log.id)}/1/chain`
+      return isOnlyWrite || isStillCurrent(log, stored, tails)
+        ? forChain(log.chain, stored, path)
+        : forNodesets(log.chain, stored, path)
+    }),
   )
-  return fitting(logs.map((log) => forLog(log, now.value, order)))
 }
 
 /** The next run prints the patches that do not fit. */
@@ -87,14 +91,18 @@ const forNames = (
 }
 
 /** Whether the log servers still write to the last good segment, and Restate has not continued the edited chain. */
-const isStillCurrent = ({ id, chain }: Log, now: Logs, tails: LogletTails | undefined): boolean => {
+const isStillCurrent = (
+  { id, chain }: Log,
+  stored: readonly Segment[],
+  tails: LogletTails | undefined,
+): boolean => {
   const last = chain.at(-1)
   if (last === undefined || tails === undefined || tails.unanswered.length > 0) return false
   const newest = tails.copies.filter(({ logId, segment }) => logId === id && segment >= last.index)
   return (
     newest.length > 0 &&
     newest.every(({ segment, isSealed }) => segment === last.index && !isSealed) &&
-    (logWithId(now, String(id))?.chain ?? []).every(({ index }) => index < last.index)
+    stored.every(({ index }) => index < last.index)
   )
 }
 
@@ -102,12 +110,7 @@ const isStillCurrent = ({ id, chain }: Log, now: Logs, tails: LogletTails | unde
 const isLossy = ({ loglet }: Segment): boolean => loglet.kind === 'sealed' || loglet.kind === 'unreadable'
 
 /** Keeps the segments up to the first one that differs. */
-const forLog = ({ id, chain }: Log, now: Logs, order: readonly number[]): Patch => {
-  const stored = logWithId(now, String(id))?.chain
-  if (stored === undefined)
-    return [{ op: 'add', path: '/logs/-', value: [id, { chain: chain.map(storedForm) }] }]
-  if (!order.includes(id)) return []
-  const path = `/logs/${order.indexOf(id)}/1/chain`
+const forChain = (chain: readonly Segment[], stored: readonly Segment[], path: string): Patch => {
   const kept = chain.findIndex(
     (segment, position) => JSON.stringify(segment) !== JSON.stringify(stored[position]),
   )
@@ -118,6 +121,19 @@ const forLog = ({ id, chain }: Log, now: Logs, order: readonly number[]): Patch 
       .slice(kept)
       .map((segment): PatchOperation => ({ op: 'add', path: `${path}/-`, value: storedForm(segment) })),
   ]
+}
+
+/** Keeps later segments. A sequencer writes to the nodeset that it has started with, so the same sequencer shows where the records are. */
+const forNodesets = (chain: readonly Segment[], stored: readonly Segment[], path: string): Patch => {
+  const withoutNodeset = (segment?: Segment): string =>
+    JSON.stringify({ ...segment, loglet: { ...segment?.loglet, nodeset: [] } })
+  if (chain.some((segment, position) => withoutNodeset(segment) !== withoutNodeset(stored[position])))
+    return []
+  return chain.map(({ loglet }, position) => ({
+    op: 'add',
+    path: `${path}/${position}/1/params`,
+    value: paramsOf(loglet),
+  }))
 }
 
 /** Without the optional time of its creation, which a snapshot has only in milliseconds. */
