@@ -52,7 +52,11 @@ export const toAction = (step: ActionText): Action => {
   const command = commandOf(step)
   if (command === undefined) return words
   if (typeof command === 'string') return { ...words, command }
-  return Object.defineProperty({ ...words, command: commandText(command) }, data, { value: command })
+  // Reports do not have these properties, but a check can pass the step on as a part of its fix.
+  return Object.defineProperties(
+    { ...words, command: commandText(command) },
+    { [data]: { value: command }, ...(step.dangerous === true && { dangerous: { value: true } }) },
+  )
 }
 
 /** The command of a step: as data, or as a string if it was written as one or read from a file. */

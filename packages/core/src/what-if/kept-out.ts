@@ -28,6 +28,7 @@ export const admitLogServers = (nodes: readonly RegisteredNode[], nameOf: NameOf
       return toAction({
         text: `${cause} If no data was deleted from ${them}, let ${them} store logs again:`,
         command: restatectl(...undo, '--force'),
+        dangerous: true,
       })
     return state === 'data-loss'
       ? toAction({

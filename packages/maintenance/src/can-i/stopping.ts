@@ -16,7 +16,14 @@ import {
   workWithout,
 } from '@restate-preflight/core'
 import { isSilent } from '@restate-preflight/core/helpers'
-import { admitLogServers, brokenBeside, listNodes, toAction } from '@restate-preflight/core/host'
+import {
+  admitLogServers,
+  brokenBeside,
+  cautionFor,
+  listNodes,
+  toAction,
+  withoutDanger,
+} from '@restate-preflight/core/host'
 import type { Blocker } from '@restate-preflight/engine/parts'
 import { blockerOf } from './loss-text.ts'
 import { acceptPause, alreadyBroken } from './pause.ts'
@@ -26,7 +33,7 @@ import { viewPauseMs } from './steadiness.ts'
 import { askAgain, findOutWhy, otherNodesDown, remediesIn, waysOut } from './ways-out.ts'
 
 /** A log server refuses to start in these states (`crates/log-server/src/service.rs`). */
-export const nodeWouldExit = ({ parts, lifecycle, question }: Modelled): Judged | null => {
+export const nodeWouldExit = ({ snapshot, parts, lifecycle, question }: Modelled): Judged | null => {
   if (question.step !== 'restart' && question.step !== 'upgrade') return null
   const exiting = parts.configuration.nodes.filter(
     ({ id, roles, storageState }) =>
@@ -44,7 +51,7 @@ export const nodeWouldExit = ({ parts, lifecycle, question }: Modelled): Judged 
     because: reason,
     blockers: [{ subsystem: 'logs', reason, count: exiting.length, examples: [] }],
     notes: ['It does start without the role `log-server`.'],
-    nextSteps: admitLogServers(exiting, parts.nameOf),
+    nextSteps: withoutDanger(admitLogServers(exiting, parts.nameOf), cautionFor(snapshot)).map(toAction),
     consequences: ['storage-state'],
   }
 }

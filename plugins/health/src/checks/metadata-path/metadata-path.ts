@@ -47,7 +47,7 @@ export const metadataPath = defineCheck({
       impact:
         'Metadata can be neither read nor changed. Partitions keep their leaders, but a node that stops does not start again.',
       fix: [
-        'Do not restart any node.',
+        { text: 'Do not restart any node.', dangerous: true },
         'Check that `metadata-client.addresses` leads to the store of this cluster.',
         'If it does, `cluster_name` or `cluster_fingerprint` in nodes_config was changed, for example by a tool that rounds 64-bit numbers. Ask the Restate team for help.',
         doNotProvision,
