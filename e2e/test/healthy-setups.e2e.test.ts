@@ -50,6 +50,9 @@ const profileRows = (turn: number): readonly Row[] => [
   ['check maintenance', 'a node'],
 ]
 
+/** On a crowded machine, a query can hold up the gossip of its node for over a second. Its peers would then count it as dead. */
+const patientGossip = { RESTATE_GOSSIP_FAILURE_THRESHOLD: '50', RESTATE_GOSSIP_LONELINESS_THRESHOLD: '150' }
+
 const setups: readonly Setup[] = [
   ...availableVersions().flatMap((version, turn): Setup[] => [
     { title: 'one node', version, nodes: 1, rows: [...profileRows(turn), [gate, "an application's .env"]] },
@@ -57,6 +60,7 @@ const setups: readonly Setup[] = [
       title: 'three nodes',
       version,
       nodes: 3,
+      env: patientGossip,
       rows: [...profileRows(turn + 1), [gate, 'an Admin API with slow counts', callsUnread]],
     },
   ]),
@@ -117,12 +121,16 @@ describe.for(setups)('Restate $version with $title', (setup) => {
   beforeAll(async () => void (shop = await start(setup, running)))
   afterAll(() => running.disposeAsync())
 
-  it.concurrent.for(setup.rows)('passes %s through %s', async ([command, way, shows = /./], { skip }) => {
-    skip(way.startsWith('nginx') && nginx.skip !== undefined, nginx.skip)
-    const { exitCode, text } = await shop.run(command, ways[way])
-    expect(exitCode, text).toBe(0)
-    expect(text).toMatch(shows)
-  })
+  it.for(setup.rows)(
+    'passes %s through %s',
+    { concurrent: setup.nodes === 1 },
+    async ([command, way, shows = /./], { skip }) => {
+      skip(way.startsWith('nginx') && nginx.skip !== undefined, nginx.skip)
+      const { exitCode, text } = await shop.run(command, ways[way])
+      expect(exitCode, text).toBe(0)
+      expect(text).toMatch(shows)
+    },
+  )
 
   it('has answered every call', async () => {
     expect(new Set(await shop.endCalls())).toEqual(new Set([1]))
