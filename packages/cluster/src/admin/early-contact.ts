@@ -16,6 +16,8 @@ interface Attempt {
 
 /** Contacts the Admin API while the other nodes are still read, which saves two round trips. */
 export interface EarlyContact extends Disposable {
+  /** The configured endpoint, whose token and certificates are read only once. */
+  readonly admin: ClusterOptions['admin']
   readonly begin: (admin: Contact) => void
   /** The attempt that has begun, if it is for this endpoint. From now on, the signal ends it. */
   readonly take: (endpoint: AdminEndpoint, signal: AbortSignal) => Promise<Attempt | undefined>
@@ -28,15 +30,17 @@ export const createAttempt = async (endpoint: AdminEndpoint, signal: AbortSignal
 
 export const createEarlyContact = (options: ClusterOptions): EarlyContact => {
   const ending = new AbortController()
+  const configured = options.admin && once(options.admin)
   let begun: Promise<Attempt | undefined> | undefined
   // A failure is only reported if the Admin API is then read.
   const contact = async (admin: Contact): Promise<Attempt | undefined> => {
-    const endpoint = (await options.admin?.()) ?? endpointOf(admin, options)
+    const endpoint = (await configured?.()) ?? endpointOf(admin, options)
     const attempt = endpoint && (await createAttempt(endpoint, ending.signal))
     attempt?.answer().catch(() => undefined)
     return attempt
   }
   return {
+    admin: configured,
     begin: (admin) => void (begun ??= contact(admin).catch(() => undefined)),
     take: async ({ url }, signal) => {
       const attempt = await begun

@@ -109,7 +109,7 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
     // Each request adds a listener, which is not a leak.
     setMaxListeners(0, signal)
     const askedAt = now().toISOString()
-    const given = options.admin?.()
+    const given = (early ?? options).admin?.()
     const adminUrl = given?.then(
       ({ url }) => url,
       () => undefined,
