@@ -154,6 +154,7 @@ const sendAll = async (client: AdminClient, services: number): Promise<void> => 
     ]),
     ...[false, true].map((failing) => listingQuery({ places: [{ service: 'Open' }], failing }, true)),
     queries.attempts,
+    queries.partitions,
     queries.ready,
     queries.callees(ids),
     replayQueries.sequences(ids),
