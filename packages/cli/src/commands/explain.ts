@@ -1,14 +1,14 @@
 import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
 import { profileNames } from '@restate-preflight/config'
-import { type Plugin, PreflightError } from '@restate-preflight/core'
+import { PreflightError } from '@restate-preflight/core'
 import { exitCodes, recordedSource } from '@restate-preflight/engine'
 import { json, printable } from '@restate-preflight/reporters/formats'
 import { readRecording, withSettings } from '../connect/source.ts'
 import { pluginPage, profilePage } from '../help/configured-pages.ts'
 import { factIn, factPage, factsByWord } from '../help/fact-page.ts'
 import { PreflightCommand } from '../running/base-command.ts'
-import { builtinPlugins } from '../plugins/builtin-plugins.ts'
+import { loadBuiltinPlugins } from '../plugins/builtin-plugins.ts'
 import { checkIds, checkPage, nearestHint, noSuchCheck } from '../help/check-page.ts'
 import { explainedPage, explainedWords, referenceNames, referencePage } from '../help/explained-pages.ts'
 import { configFlags } from '../flags/flags.ts'
@@ -112,9 +112,6 @@ const builtinPage = async (word: string): Promise<string | null> => {
   if (/^rp\d/i.test(word)) throw nothingToExplain(word, explainedWords)
   return null
 }
-
-const loadBuiltinPlugins = (): Promise<readonly Plugin[]> =>
-  Promise.all(Object.values(builtinPlugins).map((load) => load()))
 
 const inLines = (words: readonly string[]): string =>
   words

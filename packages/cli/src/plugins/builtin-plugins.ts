@@ -17,6 +17,9 @@ export const builtinPlugins: Loaders = {
     withPages((await import('@restate-preflight/plugin-services')).default),
 } satisfies Record<keyof typeof builtinNamespaces, unknown>
 
+export const loadBuiltinPlugins = (): Promise<readonly Plugin[]> =>
+  Promise.all(Object.values(builtinPlugins).map((load) => load()))
+
 /** The build copies the pages of all checks next to the bundle. Without a build, they are next to the checks. */
 const copies = new URL('./checks/', import.meta.url)
 const hasCopies = existsSync(copies)

@@ -17,6 +17,7 @@ import { pauseMs, type Streak, streakAfter } from '../drive/backoff.ts'
 import { judgeCondition, needsOf, type Condition, type ConditionOutcome } from './condition.ts'
 import { recentWrites, withMetadataWrites } from './recent-writes.ts'
 import { caveatsOfServing } from './not-serving.ts'
+import type { StatusReport } from '../report/report.ts'
 
 export interface WaitInput {
   readonly source: SnapshotSource
@@ -27,6 +28,8 @@ export interface WaitInput {
   /** Fires at the deadline or on interruption. The result then contains the last known state. */
   readonly signal: AbortSignal
   readonly clock: Clock
+  /** Checks the last snapshot of a wait that has failed. If that forbids restarts, its steps replace those of the state. */
+  readonly examine?: (snapshot: Snapshot) => Promise<Pick<StatusReport, 'cluster'>>
   readonly onSnapshot?: (progress: WaitProgress) => void
 }
 
@@ -50,14 +53,18 @@ const maxTimeline = 1_000
  */
 export const waitFor = async (input: WaitInput): Promise<WaitOutcome> => {
   const { source, clock, signal, onSnapshot } = input
-  const { outcome, progress } = await drive(decideWait(input), {
+  const { outcome, progress, snapshot } = await drive(decideWait(input), {
     source,
     clock,
     signal,
     onProgress: onSnapshot,
   })
   onSnapshot?.(progress)
-  return outcome
+  if (outcome.met || input.examine === undefined) return outcome
+  const { impact, lifecycle } = (await input.examine(snapshot)).cluster
+  if (impact.warning === undefined) return outcome
+  const nextSteps = [{ text: impact.warning }, ...lifecycle.nextSteps]
+  return { ...outcome, cluster: { ...outcome.cluster, nextSteps } }
 }
 
 type WaitPlan = Pick<WaitInput, 'conditions' | 'holdMs'>
@@ -84,7 +91,10 @@ const decideWait =
   (
     plan: WaitPlan,
     before?: Watched,
-  ): Decide<{ readonly outcome: WaitOutcome; readonly progress: WaitProgress }, WaitProgress> =>
+  ): Decide<
+    { readonly outcome: WaitOutcome; readonly progress: WaitProgress; readonly snapshot: Snapshot },
+    WaitProgress
+  > =>
   ({ reads: [read] }, now) => {
     const { conditions, holdMs } = plan
     const request = { needs: needsOf(conditions) }
@@ -103,6 +113,7 @@ const decideWait =
       return done({
         outcome: { ...outcome, ...(notes.length > 0 && { notes }), polls, rpcs, timeline },
         progress: { ...progress, unchangedMs },
+        snapshot: seen.snapshot,
       })
     }
     const pause = pauseMs(watched.streak.unchangedCount, random)
