@@ -22,7 +22,7 @@ export const runInProcess = async (line: string, files: Readonly<Record<string, 
     pjson: { name: 'test', version: '0.0.0', oclif: {} },
   })
   using write = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
-  await new (name === 'gate' ? Gate : Check)([...flags, ...words], config).run()
+  await new (name === 'gate' ? Gate : Check)(['--no-color', ...flags, ...words], config).run()
   const { exitCode } = process
   process.exitCode = undefined
   return {
