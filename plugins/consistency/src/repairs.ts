@@ -23,9 +23,14 @@ export interface PatchOperation {
   readonly value?: unknown
 }
 
-/** A 64-bit number that `JSON.stringify` prints exactly. */
-export const exact = (digits: string): unknown =>
-  (JSON as JSON & { rawJSON(text: string): unknown }).rawJSON(digits)
+/** JSON in which a `bigint` is an exact number. Node.js 20 has no `JSON.rawJSON`. */
+export const toExactJson = (value: unknown): string => {
+  if (typeof value === 'bigint') return String(value)
+  if (Array.isArray(value)) return `[${value.map(toExactJson).join()}]`
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value)
+  const fields = Object.entries(value).filter(([, field]) => field !== undefined)
+  return `{${fields.map(([name, field]) => `${JSON.stringify(name)}:${toExactJson(field)}`).join()}}`
+}
 
 /** Names are escaped so that neither a message nor a shell takes a part of them for a placeholder or a quote. */
 export const patchStep = (
@@ -34,7 +39,7 @@ export const patchStep = (
   version: number,
   patch: readonly PatchOperation[],
 ): ActionText => {
-  const json = JSON.stringify(patch).replaceAll(
+  const json = toExactJson(patch).replaceAll(
     /['<]|\{(?=[A-Za-z])/g,
     (sign) => `\\u00${sign.charCodeAt(0).toString(16)}`,
   )

@@ -1,6 +1,6 @@
 import { defineCheck, facts, freshViews, freshness, nodeKey, restatectl } from '@restate-preflight/core'
 import { epochKey, formatNodeId } from '@restate-preflight/core/model'
-import { exact, keepRunning, patchStep } from '../../repairs.ts'
+import { keepRunning, patchStep } from '../../repairs.ts'
 import { epochOf, leadersAmong, newestOf, replicasOf } from '../../seen-replicas.ts'
 
 export const leaderMatchesEpoch = defineCheck({
@@ -85,7 +85,7 @@ export const leaderMatchesEpoch = defineCheck({
         data.key,
         stored.version,
         [
-          { op: 'add', path: '/epoch', value: exact(data.epoch) },
+          { op: 'add', path: '/epoch', value: BigInt(data.epoch) },
           { op: 'add', path: '/leader_metadata/node_id', value: [leader.node.id, leader.node.generation] },
         ],
       )

@@ -8,6 +8,7 @@ import { sealMarker, segment, withChain, withRecords, withVersion } from '../../
 import { after, registered } from '../../../test/compared.ts'
 import { metadataNotEdited } from './metadata-not-edited.ts'
 import { undoPatch } from './undo.ts'
+import { toExactJson } from '../../repairs.ts'
 
 /** The last of some runs, each compared with the one before. */
 const runs = (...all: readonly ClusterBuilder[]): Snapshot =>
@@ -194,7 +195,7 @@ describe('the patch for a lost segment', () => {
     const value = valueOf(snapshot, facts.logs)
     if (edit === undefined || value === undefined) throw new Error('no edit was found')
     const tails = valueOf(snapshot, facts.logletTails)
-    return JSON.parse(JSON.stringify(undoPatch(edit, { kind: 'logs', value }, { order: [2, 0], tails })))
+    return JSON.parse(toExactJson(undoPatch(edit, { kind: 'logs', value }, { order: [2, 0], tails })))
   }
   const params = '{"loglet_id":1,"sequencer":"N1:1","replication":{"node":2},"nodeset":[1,2,3]}'
   const later = () => withChain(15, first)

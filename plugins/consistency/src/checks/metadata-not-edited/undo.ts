@@ -8,7 +8,7 @@ import {
   type PartitionTable,
   type Segment,
 } from '@restate-preflight/core/model'
-import { exact, type PatchOperation } from '../../repairs.ts'
+import { type PatchOperation, toExactJson } from '../../repairs.ts'
 
 type Patch = readonly PatchOperation[]
 
@@ -52,7 +52,7 @@ export const undoPatch = (
 /** The next run prints the patches that do not fit. */
 const fitting = (patches: readonly Patch[]): Patch => {
   let length = 0
-  return patches.filter((patch) => (length += JSON.stringify(patch).length) <= maxLength).flat()
+  return patches.filter((patch) => (length += toExactJson(patch).length) <= maxLength).flat()
 }
 
 const forTable = ({ partitions }: PartitionTable): Patch => [
@@ -62,7 +62,7 @@ const forTable = ({ partitions }: PartitionTable): Patch => [
     path: '/partitions',
     value: partitions.map(({ id, start, end, columnFamily, database }) => [
       id,
-      { key_range: { start: exact(start), end: exact(end) }, cf_name: columnFamily, db_name: database },
+      { key_range: { start: BigInt(start), end: BigInt(end) }, cf_name: columnFamily, db_name: database },
     ]),
   },
 ]
@@ -138,7 +138,7 @@ const forNodesets = (chain: readonly Segment[], stored: readonly Segment[], path
 
 /** Without the optional time of its creation, which a snapshot has only in milliseconds. */
 const storedForm = ({ baseLsn, index, loglet }: Segment): unknown => [
-  exact(baseLsn),
+  BigInt(baseLsn),
   { index, kind: loglet.kind, params: paramsOf(loglet) },
 ]
 
@@ -146,8 +146,8 @@ const paramsOf = (loglet: Segment['loglet']): string => {
   switch (loglet.kind) {
     case 'replicated': {
       const { logletId, sequencer, replication, nodeset } = loglet
-      return JSON.stringify({
-        loglet_id: exact(logletId),
+      return toExactJson({
+        loglet_id: BigInt(logletId),
         sequencer: formatNodeId(sequencer),
         replication,
         nodeset,
