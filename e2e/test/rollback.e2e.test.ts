@@ -70,11 +70,11 @@ describe.concurrent('the rollback', () => {
       result(1, /no price list, in the step "price".*sh Cart.sh .*Added is new/),
     )
     expect(await run('calls', 'Cart/add')).toEqual(
-      result(0, /retried in the step "price".* at .*rollback\.e2e\.test\.ts:\d+/),
+      result(0, /retried in the step "price".* at .*rollback-server\.ts:\d+/),
     )
     await writeFile(fixture('only-codes.json'), '{ "callErrors": "code" }')
     const hidden = await run('calls', 'Cart/add', '--config', 'only-codes.json', '-o', 'json')
-    expect(hidden).toEqual({ exitCode: 0, text: expect.not.stringMatching(/price|e2e\.test/) })
+    expect(hidden).toEqual({ exitCode: 0, text: expect.not.stringMatching(/price|rollback-server/) })
 
     expect(await readFile(fixture('Cart.sh'), 'utf8')).not.toContain('s3cret')
     expect(await rollBack('Cart')).toEqual(result(2, '--extra-header x-key=VALUE'))

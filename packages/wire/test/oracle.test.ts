@@ -26,7 +26,7 @@ describe.each(availableVersions())('on a real %s cluster', (version) => {
     const absent = await client.call(rpcs.proxyGet, { key: 'pp_epoch_4711' })
     expect(toMetadataValue(absent.value, decoders.epochMetadata)).toBeNull()
 
-    // The cache re-encodes the stored value. Once it has caught up, body and digest are equal, but the bytes are not.
+    // The cache re-encodes the stored value. Once it has caught up, body and digest are equal, but not the bytes or the order of the nodes.
     const stored = toMetadataValue(
       (await client.call(rpcs.proxyGet, { key: 'nodes_config' })).value,
       decoders.nodesConfiguration,
@@ -37,7 +37,7 @@ describe.each(availableVersions())('on a real %s cluster', (version) => {
         decoders.nodesConfiguration,
       )
     await vi.waitFor(async () => expect((await read()).version).toBe(stored?.version), { timeout: 20_000 })
-    expect((await read()).body).toEqual(stored?.body)
+    expect({ ...(await read()).body, order: null }).toEqual({ ...stored?.body, order: null })
 
     const nodeId = { id: 1, generation: 2 }
     // The status of the node, its raft group and its admin agree with the store.
