@@ -31,7 +31,7 @@ export type Results = Pick<IngressProbes, 'answered' | 'unanswered' | 'refusedWi
 export const greet = async (ingress: Ingress): Promise<Results | null> => {
   let response = await ask(ingress, '/restate/health')
   // Earlier probes may have used up the limit of a proxy.
-  if (mayBeLimit(response)) {
+  if (mayHaveProxy(ingress) && mayBeLimit(response)) {
     await pause(ingress, longestPauseMs)
     response = await ask(ingress, '/restate/health')
   }
@@ -42,6 +42,9 @@ export const greet = async (ingress: Ingress): Promise<Results | null> => {
     ? { answered: [], unanswered: [], isSilent: true, error: null }
     : withoutResults(cause ?? errorOf(response, ingress))
 }
+
+/** The ports of the nodes are asked directly, so a refusal there is that of Restate. */
+const mayHaveProxy = ({ isConfigured = false }: Ingress): boolean => isConfigured
 
 export const withoutResults = (error: ErrorRecord): Results => ({ answered: [], unanswered: [], error })
 
@@ -77,10 +80,12 @@ export const probeThrough = async (ingress: Ingress, keys: ReadonlyMap<number, b
       }),
     ),
   )
-  const mayQueue = ingress.isConfigured === true && burst.some(({ result }) => result === 'answered')
-  const repeated = await repeatSlowly(
-    burst.filter(({ response }) => mayBeLimit(response) || (mayQueue && response.kind === 'silent')),
-    (pauseMs, id) => pause(ingress, pauseMs).then(() => probe(id)),
+  const mayQueue = burst.some(({ result }) => result === 'answered')
+  const doubtful = burst.filter(
+    ({ response }) => mayBeLimit(response) || (mayQueue && response.kind === 'silent'),
+  )
+  const repeated = await repeatSlowly(mayHaveProxy(ingress) ? doubtful : [], (pauseMs, id) =>
+    pause(ingress, pauseMs).then(() => probe(id)),
   )
   const results = burst.map((first) => repeated.get(first.id) ?? first)
   // If some probes get through, the limit of a proxy may only have been reached by the others.

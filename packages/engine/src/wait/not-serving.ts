@@ -20,7 +20,7 @@ export const whyCallsWait = (
     hasFailed(factOf(snapshot, fact)),
   )
   if (unread !== undefined) return `${unread.id} could not be read`
-  const doubt = doubtAboutWrites(snapshot)
+  const doubt = doubtAboutProbes(snapshot) ?? doubtAboutWrites(snapshot)
   if (doubt !== null) return doubt
   const idle = new Set(
     waitingLeaders(snapshot, before)
@@ -37,6 +37,14 @@ export const whyCallsWait = (
   if (outage !== undefined) return outage.problem
   if (findEvidence(snapshot, lifecycle, lifecycle.outages) === null) return noEvidence
   return factsInDoubt(compared).length > 0 ? 'records are waiting, and have not been seen to move yet' : null
+}
+
+/** A closed port may be normal. But probes that were still running at the deadline may have been about to show an outage. */
+export const doubtAboutProbes = (snapshot: Snapshot): string | null => {
+  const probes = factOf(snapshot, facts.probes)
+  const attempts = probes.status === 'unavailable' ? [probes] : probes.value.ingresses
+  const wereCutShort = attempts.some(({ error }) => error?.code === 'RP6001' || error?.code === 'RP6002')
+  return wereCutShort ? 'the ingress has not answered yet' : null
 }
 
 /** Why the configured ingress could not be tried; null if it could, or if none is configured. A proxy that asks for a token has answered. */

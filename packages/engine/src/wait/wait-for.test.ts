@@ -381,3 +381,11 @@ describe('a wait for a service', () => {
     ).toBe('hopeless')
   })
 })
+
+it('does not take a cluster for serving if the deadline has ended the probes', async () => {
+  const cutShort = clusterBuilder().lose(facts.probes, clusterSubject, 'RP6001')
+  expect(await wait([cutShort], ['serving'], { deadlineMs: 1 })).toMatchObject({
+    end: 'deadline',
+    reason: expect.stringContaining('the ingress has not answered yet'),
+  })
+})
