@@ -36,22 +36,30 @@ const itemsOf = (pages: readonly Page[], prefix: string): Item[] => {
     ...here
       .toSorted((a, b) => orderOf(a).localeCompare(orderOf(b), 'en'))
       .map((page) => pageItem(page, pages, prefix)),
-    ...left.map((folder) => ({
-      text: folder,
-      collapsed: true,
-      items: itemsOf(
-        pages.filter(({ path }) => path.startsWith(`${prefix}${folder}/`)),
-        `${prefix}${folder}/`,
+    ...left.map((folder) =>
+      group(
+        folder,
+        itemsOf(
+          pages.filter(({ path }) => path.startsWith(`${prefix}${folder}/`)),
+          `${prefix}${folder}/`,
+        ),
       ),
-    })),
+    ),
   ]
   if (schemas.length > 0)
-    items.push({
-      text: 'JSON schemas',
-      collapsed: true,
-      items: schemas.map((page) => pageItem(page, pages, prefix)),
-    })
+    items.push(
+      group(
+        'JSON schemas',
+        schemas.map((page) => pageItem(page, pages, prefix)),
+      ),
+    )
   return items
+}
+
+/** A group leads to its first page. Without a link, VitePress nests two buttons, which screen readers cannot tell apart. */
+const group = (text: string, items: Item[]): Item => {
+  const link = items[0]?.link
+  return { text, collapsed: true, items, ...(link !== undefined && { link }) }
 }
 
 /** Decision records by number, all other pages by title. */
