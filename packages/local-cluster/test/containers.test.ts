@@ -10,7 +10,7 @@ const skip = await whyNoContainers()
 
 // Without an engine on this machine; with CI=true whyNoContainers throws instead.
 describe.skipIf(skip !== undefined)('the containers driver', () => {
-  // e2e/test/cut-off.e2e.test.ts isolates a node.
+  // e2e/test/nodes/cut-off.e2e.test.ts isolates a node.
   it('takes a cluster through its lifecycle and leaves nothing behind', { timeout: 120_000 }, async () => {
     await using base = await temporaryDirectory()
     const cluster = await startCluster({ driver: 'containers', nodes: 3, baseDir: base.path })

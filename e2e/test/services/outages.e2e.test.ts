@@ -1,0 +1,4 @@
+import { defaultVersion } from '@restate-preflight/local-cluster'
+import { describeOutages } from './outage-suite.ts'
+
+describeOutages(defaultVersion)
