@@ -35,14 +35,14 @@ const plugin = (...parts: Parameters<typeof definition>) =>
 it.each(['commonjs', 'module', undefined])('loads TypeScript in a package of the type %s', async (type) => {
   const outcome = await check({
     'package.json': JSON.stringify({ type }),
-    'restate-preflight.config.ts': `import { plugins } from '../lib'\nexport default { plugins }`,
+    'restate-preflight.config.ts': `import { plugins } from './lib'\nexport default { plugins }`,
     'lib/index.ts': `export const plugins: string[] = ['./rules.ts', './waits.ts']`,
-    'rules.ts': `import { text } from '../lib/text.js'\n${plugin('acme', 'report(text)')}`,
-    'lib/text.ts': `import { count } from '../count'\nimport unit from '../unit.cjs'\nexport const text: string = count + unit`,
+    'rules.ts': `import { text } from './lib/text.js'\n${plugin('acme', 'report(text)')}`,
+    'lib/text.ts': `import { count } from './count'\nimport unit from './unit.cjs'\nexport const text: string = count + unit`,
     'lib/count.ts': 'export const count: number = 7',
     'lib/unit.cjs': `module.exports = require('./unit.json')`,
     'lib/unit.json': '" nodes are missing"',
-    'waits.ts': `import { count } from '../lib/count.ts'\nawait count\n${plugin('waits', '')}`,
+    'waits.ts': `import { count } from './lib/count.ts'\nawait count\n${plugin('waits', '')}`,
   })
   expect(outcome).toEqual({ exitCode: 1, stdout: expect.stringContaining('7 nodes are missing'), stderr: '' })
 })

@@ -60,7 +60,7 @@ describe.each(nodeVersions.filter((version) => isRepeat === ['22', 'latest'].inc
     })
 
     it('loads all of its files', async () => {
-      const load = `for (const file of fs.readdirSync('.')) if (/[.]c?js$/.test(file)) await import('../' + file)`
+      const load = `for (const file of fs.readdirSync('.')) if (/[.]c?js$/.test(file)) await import('./' + file)`
       const cwd = place('lib/node_modules/restate-preflight/dist')
       const args = ['--input-type=module', '-e', `import fs from 'node:fs'; ${load}`]
       expect(await execa('node', args, { cwd, env })).toMatchObject({ stderr: '' })
