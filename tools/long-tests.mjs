@@ -62,6 +62,7 @@ export const repeatedTests = {
     'maintenance/configure-start',
     'cli/docs-site',
     'gate/evidence',
+    'gate/healthy-setups',
     'releases/install',
     'releases/node-versions',
     'services/show-calls',

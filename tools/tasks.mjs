@@ -40,11 +40,6 @@ const proofs = {
     about: 'gives damaged input to the parsers for five minutes, with a new seed',
     command: 'node proofs/fuzz.ts',
   },
-  healthy: {
-    about: 'checks healthy clusters under load 20 times, and expects no findings',
-    needs: ['cli'],
-    command: `${source} proofs/healthy.ts`,
-  },
   image: {
     about: 'builds the container image and runs it (needs Docker)',
     command: 'proofs/image.sh',

@@ -104,10 +104,6 @@ interface FoundReport {
 const reportIn = async (folder: string): Promise<FoundReport> =>
   JSON.parse(await readFile(join(folder, 'report.json'), 'utf8')) as FoundReport
 
-/** The counted findings of the report in the folder. */
-export const findingsIn = async (folder: string): Promise<readonly FoundFinding[]> =>
-  countedIn(await reportIn(folder))
-
 const countedIn = ({ findings }: FoundReport): readonly FoundFinding[] =>
   findings.filter(({ confirmation }) => confirmation !== 'transient')
 

@@ -10,11 +10,13 @@ import {
   type ServerVersion,
   startCluster,
 } from '@restate-preflight/local-cluster'
+import { callAll, serveCounter } from '@restate-preflight/local-cluster/harness'
 import { type Context, service } from '@restatedev/restate-sdk'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { eventually } from '../../src/eventually.ts'
 import { nginx } from '../../src/nginx.ts'
-import { apartFromPace, preflight } from '../../src/preflight.ts'
+import { apartFromPace, check, preflight, problems } from '../../src/preflight.ts'
+import { isRepeat } from '../../src/versions-of-run.ts'
 import { byAdminApi, byDotenv, byNode, throughNginx, type WayIn, withSlowCounts } from './ways-in.ts'
 
 const ways = {
@@ -36,6 +38,8 @@ interface Setup {
   readonly partitions?: number
   readonly env?: Readonly<Record<string, string>>
   readonly rows: readonly Row[]
+  /** How many checks under load must have no finding above info. Such a set-up only runs in the stage `repeats`. */
+  readonly repeats?: number
 }
 
 const gate = 'gate pre-deploy'
@@ -64,6 +68,15 @@ const setups: readonly Setup[] = [
       rows: [...profileRows(turn + 1), [gate, 'an Admin API with slow counts', callsUnread]],
     },
   ]),
+  {
+    title: 'five nodes',
+    version: defaultVersion,
+    nodes: 5,
+    partitions: 8,
+    env: patientGossip,
+    rows: profileRows(0),
+    repeats: 20,
+  },
   {
     title: 'little query memory',
     version: defaultVersion,
@@ -112,10 +125,12 @@ const start = async ({ version, nodes, partitions = 4, env = {} }: Setup, runnin
     clearInterval(caller)
     return Promise.all(results)
   }
-  return { cluster, run, endCalls }
+  return { cluster, developer, partitions, run, endCalls }
 }
 
-describe.for(setups)('Restate $version with $title', (setup) => {
+const setupsOfStage = setups.filter(({ repeats }) => isRepeat === (repeats !== undefined))
+
+describe.for(setupsOfStage)('Restate $version with $title', (setup) => {
   const running = new AsyncDisposableStack()
   let shop: Awaited<ReturnType<typeof start>>
   beforeAll(async () => void (shop = await start(setup, running)))
@@ -131,6 +146,18 @@ describe.for(setups)('Restate $version with $title', (setup) => {
       expect(text).toMatch(shows)
     },
   )
+
+  const { repeats } = setup
+  if (repeats !== undefined)
+    it(`has no finding in ${repeats} checks, with calls to each partition through each node`, async () => {
+      const { cluster, developer, partitions } = shop
+      await developer.register(running.use(await serveCounter()))
+      await using _callers = callAll(cluster.nodes, partitions)
+      for (let turn = 0; turn < repeats; turn++) {
+        const report = await check(cluster.node(`n${(turn % setup.nodes) + 1}`).address)
+        expect([report.gate.exitCode, problems(report)]).toEqual([0, []])
+      }
+    })
 
   it('has answered every call', async () => {
     expect(new Set(await shop.endCalls())).toEqual(new Set([1]))
