@@ -10,6 +10,12 @@ const accept = [2, 3, 4]
   .join(', ')
 const maxMiB = 16
 
+/** How far a failed request got. It is the `cause` of the error. */
+interface Attempt {
+  readonly status?: number | undefined
+  readonly hasTimedOut?: boolean
+}
+
 /**
  * Reads the manifest of an endpoint from this machine, with the HTTP version that Restate uses. The request has the headers of the
  * candidate, and neither the token nor the client certificate for the cluster. Redirects are not followed.
@@ -21,8 +27,8 @@ export const discover = async (
   signal: AbortSignal,
 ): Promise<UncheckedManifest> => {
   const { address, shown, headers } = candidate
-  const failure = (reason: string) =>
-    new PreflightError('RP4030', withoutSecrets(reason, candidate), { target: shown })
+  const failure = (reason: string, cause: Attempt = {}) =>
+    new PreflightError('RP4030', withoutSecrets(reason, candidate), { target: shown, cause })
   if (address.startsWith('arn:')) throw failure('only Restate can call a Lambda function')
   const { origin, pathname } = new URL(address)
   const path = `${pathname.replace(/\/$/, '')}/discover`
@@ -35,6 +41,7 @@ export const discover = async (
   // The signal of a request does not end an attempt to connect.
   const end = () => void client.destroy()
   stop.addEventListener('abort', end)
+  let status: number | undefined
   try {
     const response = await client.request({
       method: 'GET',
@@ -42,13 +49,14 @@ export const discover = async (
       headers: { ...headers, accept },
       signal: stop,
     })
-    if (response.statusCode !== 200) throw new Error(`HTTP ${response.statusCode}`)
+    status = response.statusCode
+    if (status !== 200) throw new Error(`HTTP ${status}`)
     const sdk = response.headers['x-restate-server']
     const manifest = parseManifest(await response.body.text(), 'the response')
     return { ...manifest, sdk: typeof sdk === 'string' ? sdk : null }
   } catch (error) {
     const reason = timeout.aborted ? `no response within ${formatDuration(timeoutMs)}` : reasonOf(error)
-    throw failure(`GET ${origin}${path}: ${reason}`)
+    throw failure(`GET ${origin}${path}: ${reason}`, { status, hasTimedOut: timeout.aborted })
   } finally {
     stop.removeEventListener('abort', end)
     await client.destroy()
@@ -64,23 +72,23 @@ export const discoverCopy = async (
   timeoutMs: number,
   signal: AbortSignal,
 ): Promise<{ readonly manifest: UncheckedManifest; readonly useHttp1: boolean }> => {
-  const reasons: string[] = []
+  const failures: (Attempt & { readonly reason: string })[] = []
   for (const useHttp1 of [false, true]) {
     try {
       return { manifest: await discover({ ...copy, useHttp1 }, timeoutMs, signal), useHttp1 }
     } catch (error) {
-      reasons.push(messageOf(error))
+      const attempt = PreflightError.is(error) ? (error.cause as Attempt) : {}
+      failures.push({ ...attempt, reason: messageOf(error) })
     }
   }
   // The attempt with the wrong version fails at once, so a response or a timeout comes from the right one.
-  const reason =
-    reasons.find((text) => /HTTP \d{3}|manifest|larger than/.test(text)) ??
-    reasons.find((text) => text.includes('no response within')) ??
-    reasons[0] ??
-    ''
-  throw new PreflightError('RP4035', reason, {
+  const failure =
+    failures.find(({ status }) => status !== undefined) ??
+    failures.find(({ hasTimedOut }) => hasTimedOut) ??
+    failures[0]
+  throw new PreflightError('RP4035', failure?.reason ?? '', {
     target: copy.shown,
-    ...(reason.endsWith('HTTP 404') && {
+    ...(failure?.status === 404 && {
       fix: `Add the path at which the copy serves Restate to its URL, such as ${new URL(copy.shown).origin}/restate.`,
     }),
   })
