@@ -166,7 +166,7 @@ describe('an unknown flag', () => {
 describe('a URL in the wrong place', () => {
   const noCheck = (target: string) =>
     new PreflightError('RP1002', `No check matches "${target}".`, { target })
-  const usage = (message: string) => new PreflightError('RP1007', message)
+  const unknownWord = (target: string) => new PreflightError('RP1007', 'Unknown word.', { target })
 
   it.each([
     ['check http://a:9070', noCheck('http://a:9070'), ['check --admin-url http://a:9070']],
@@ -178,11 +178,7 @@ describe('a URL in the wrong place', () => {
     ],
     ['http://a:9080', new CLIError('command http://a:9080 not found'), ['can-i register http://a:9080']],
     ['status a:9070', new CLIError('command status:a:9070 not found'), ['status --admin-url a:9070']],
-    [
-      'can-i remove http://a:9080',
-      usage('Unknown node "http://a:9080".'),
-      ['can-i remove deployment http://a:9080'],
-    ],
+    ['can-i remove http://a:9080', unknownWord('http://a:9080'), ['can-i remove deployment http://a:9080']],
     [
       'can-i remove http://a --admin-url http://b',
       new PreflightError('RP1047', 'No nodes.'),
@@ -199,14 +195,16 @@ describe('a URL in the wrong place', () => {
       new CLIError('Unexpected argument: a:5122'),
       ['wait --for=provisioned --address a:5122'],
     ],
-    ['gate a:9070', usage('Missing command.'), ['gate --admin-url a:9070 -- COMMAND']],
+    ['gate a:9070', noCheck('a:9070'), ['gate --admin-url a:9070 -- COMMAND']],
     [
       'gate a:9070 --tls-ca ca.pem -- ./deploy',
       noCheck('a:9070'),
       ['gate --admin-url a:9070 --tls-ca ca.pem -- COMMAND'],
     ],
     ['serve --listen a:9070 x', new CLIError('Unexpected argument: x'), ['serve --help']],
-    ['can-i remove a:5122', usage('Unknown node "a:5122".'), ['can-i --help']],
+    ['can-i remove a:5122', unknownWord('a:5122'), ['can-i --help']],
+    ['can-i stop http://a', unknownWord('http://a'), ['can-i --help']],
+    ['can-i http://a', unknownWord('http://a'), ['can-i register http://a']],
     ['status x -s a:5122', new CLIError('command status:x not found'), ['status --help']],
   ])('in %s gets its commands', (line, error, expected) => {
     expect(describeError(error, line.split(' '), plain).match(/(?<=`restate-preflight )[^`]+/g)).toEqual(

@@ -30,7 +30,11 @@ export const exitCodeFor = (error: unknown): number => {
 
 /** The error message for stderr: code, title, what happened, and what to do. */
 export const describeError = (error: unknown, argv: readonly string[], stream: StreamTraits): string => {
-  const record = withUrlAdvice(isUsage(error) ? usageRecord(error) : toErrorRecord(error), argv)
+  const record = withUrlAdvice(
+    isUsage(error) ? usageRecord(error) : toErrorRecord(error),
+    argv,
+    hasStrayWords(error),
+  )
   const paint = (code: number, text: string) => (stream.color ? `\u001b[${code}m${text}\u001b[0m` : text)
   const actions =
     record.code === 'RP1007' && record.actions === undefined ? [helpFor(argv)] : actionsFor(record)
@@ -65,6 +69,11 @@ const isUsage = (error: unknown): error is Error =>
 /** The unknown command, if oclif did not find it; undefined for other errors. */
 const unknownCommand = (message: string): string | undefined =>
   /^command (.+) not found\.?$/i.exec(message)?.[1]
+
+/** Whether oclif has found words that are neither a command nor its arguments. Its errors have no codes. */
+const hasStrayWords = (error: unknown): boolean =>
+  isUsage(error) &&
+  (unknownCommand(error.message) !== undefined || error.message.startsWith('Unexpected argument'))
 
 const usageRecord = (error: Error): ErrorRecord => {
   // oclif repeats arguments, and the URL of a history can contain a password.

@@ -2,17 +2,18 @@ import { type Action, type ErrorRecord, preflight } from '@restate-preflight/cor
 import { actionText, commandText, toAction, withoutCredentials } from '@restate-preflight/core/host'
 
 /** If a URL among the arguments has caused the error, the error with the command that was probably meant. */
-export const withUrlAdvice = (record: ErrorRecord, argv: readonly string[]): ErrorRecord => {
+export const withUrlAdvice = (
+  record: ErrorRecord,
+  argv: readonly string[],
+  hasStrayWords: boolean,
+): ErrorRecord => {
   const own = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv
   const url = own.find((word, index) => isAddress(word) && !urlFlags.includes(argv[index - 1] ?? ''))
   if (url === undefined) return record
   const shown = withoutCredentials(url)
   const [command = ''] = argv
   if (command === 'can-i') return aboutDeployment(record, argv, url)
-  const isCause =
-    record.code === 'RP1002'
-      ? record.target === url
-      : /^(?:Unknown command|Unexpected argument|Missing command)/.test(record.message)
+  const isCause = hasStrayWords || (record.code === 'RP1002' && record.target === url)
   if (!isCause || !(command === url || clusterCommands.includes(command))) return record
   return {
     ...record,
@@ -37,15 +38,19 @@ const urlFlags = [
 /** The commands that take both an Admin API and nodes. */
 const clusterCommands = ['check', 'status', 'gate', 'wait', 'capture', 'serve']
 
+/** After these steps of `can-i`, an unknown word was taken for a node. Otherwise, it was taken for the step. */
+const nodeSteps = ['stop', 'restart', 'remove', 'upgrade']
+
 const aboutDeployment = (record: ErrorRecord, argv: readonly string[], url: string): ErrorRecord => {
-  const isTakenForNode = record.code === 'RP1047' || record.message.startsWith(`Unknown node "${url}"`)
+  const isUnknownWord = record.code === 'RP1007' && record.target === url
+  const isTakenForNode = record.code === 'RP1047' || isUnknownWord
   const shown = withoutCredentials(url)
   const withStep = (step: Action): ErrorRecord => ({
     ...record,
     message: record.message.replace(url, shown),
     actions: [step],
   })
-  if (record.message.startsWith(`Unknown step for can-i: "${url}"`)) return withStep(registration(shown))
+  if (isUnknownWord && !argv.some((word) => nodeSteps.includes(word))) return withStep(registration(shown))
   if (!argv.includes('remove') || !isTakenForNode || portOf(url) === '5122') return record
   return withStep(
     toAction({

@@ -1,6 +1,7 @@
 import type { FindingDraft, Outage, Severity } from '@restate-preflight/core'
 import { compareSeverity, isAboutServices, isCounted } from '@restate-preflight/core/host'
 import type { FoundDraft } from './judge.ts'
+import { outageIdentity } from './outage-identity.ts'
 import { severityOf } from '../report/judged-check.ts'
 
 /**
@@ -30,4 +31,4 @@ const isSevere = (severity: Severity): boolean => compareSeverity(severity, 'hig
 
 /** Whether a finding names this outage as its consequence. One below `high` explains nothing, because it would let the run pass. */
 export const explainsOutage = ({ severity, causes = [] }: FindingDraft, outage: Outage): boolean =>
-  isSevere(severity) && causes.some(({ problem }) => problem === outage.problem)
+  isSevere(severity) && causes.some((cause) => outageIdentity(cause) === outageIdentity(outage))

@@ -74,7 +74,8 @@ const questionIn = (
   { step, nodes: words, alreadyDown = [], to, downtimeMs, accepted, withLargest }: CanIInput,
 ): Question => {
   const found = nodesNamed(snapshot, words)
-  if ('problem' in found) throw new PreflightError('RP1007', found.problem)
+  if ('problem' in found)
+    throw new PreflightError('RP1007', found.problem, { target: found.unknownNode ?? null })
   const { nodes, ambiguities } = found
   return {
     step,

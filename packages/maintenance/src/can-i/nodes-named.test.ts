@@ -42,7 +42,10 @@ describe('nodesNamed', () => {
   })
 
   it.each(['', ','])('does not take %j for a question about no node', (word) => {
-    expect(named(word)).toEqual({ problem: expect.stringContaining(`Unknown node "${word}".`) })
+    expect(named(word)).toEqual({
+      problem: expect.stringContaining(`Unknown node "${word}".`),
+      unknownNode: word,
+    })
   })
 
   it('accepts addresses with and without scheme', () => {
@@ -59,7 +62,10 @@ describe('nodesNamed', () => {
   })
 
   it('names the word that matches nothing', () => {
-    expect(named('n1', 'n9')).toEqual({ problem: 'Unknown node "n9". The nodes are n1, n2, n3.' })
+    expect(named('n1', 'n9')).toEqual({
+      problem: 'Unknown node "n9". The nodes are n1, n2, n3.',
+      unknownNode: 'n9',
+    })
     expect(nodesNamed(snapshot, { names: [], zone: 'e' })).toEqual({
       problem: 'Unknown location "e". The locations are eu.a, eu.b.',
     })
@@ -69,6 +75,7 @@ describe('nodesNamed', () => {
     const odd = clusterBuilder({ names: ['a b', 'c,d', 'e\nf'] }).build()
     expect(nodesNamed(odd, { names: ['x\ny'] })).toEqual({
       problem: String.raw`Unknown node "x\ny". The nodes are "a b", "c,d", "e\nf".`,
+      unknownNode: 'x\ny',
     })
   })
 

@@ -27,7 +27,7 @@ export interface NamedNodes {
 export const nodesNamed = (
   snapshot: Snapshot,
   { names, zone, kubeNode }: NodeWords,
-): NamedNodes | { readonly problem: string } => {
+): NamedNodes | { readonly problem: string; readonly unknownNode?: string } => {
   const configured = valueOf(snapshot, facts.nodesConfiguration)?.nodes
   const known = knownNodes(snapshot)
   const words = [...new Set(names.flatMap((word) => singleWords(word, known)))]
@@ -40,7 +40,7 @@ export const nodesNamed = (
   const unknown = words.find((word) => nodeNamed(word, known) === undefined)
   if (unknown !== undefined) {
     const all = known.map(({ id, name }) => name ?? id)
-    return { problem: unknownNodeText(unknown, all) }
+    return { problem: unknownNodeText(unknown, all), unknownNode: unknown }
   }
   if (kubeNode !== undefined && pods === undefined)
     return { problem: `The nodes on ${kubeNode} are unknown, because the pods could not be read.` }

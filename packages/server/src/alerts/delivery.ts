@@ -3,7 +3,7 @@ import type { Alert } from './alert.ts'
 import { alertBodyOf } from './message.ts'
 import type { Outbox, Waiting } from './outbox.ts'
 import type { Receiver } from './receivers.ts'
-import { type SendFailure, send, sendTimeoutMs, timeAt } from './send.ts'
+import { type SendFailure, send, sendTimeoutMs, statusReason, timeAt } from './send.ts'
 
 interface DeliveryInput {
   readonly receiver: Receiver
@@ -21,7 +21,7 @@ const firstPauseMs = 5_000
 const maxPauseMs = 5 * 60_000
 
 /** A receiver that answers like this works, but refuses this message, usually for its length. */
-const refusalsOfMessage: readonly (string | undefined)[] = ['status 400', 'status 413']
+const refusalsOfMessage: readonly (string | undefined)[] = [400, 413].map(statusReason)
 
 /** Sends the alerts that wait for a receiver, in their order. After a failure, all of them wait until it is time to try again. */
 export const deliver = async (input: DeliveryInput): Promise<void> => {

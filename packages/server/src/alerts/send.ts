@@ -16,6 +16,9 @@ export interface SendFailure {
   readonly retryAfterMs: number
 }
 
+/** The reason for an HTTP status. Outboxes store it instead of the number, so its form must not change. */
+export const statusReason = (status: number): string => `status ${status}`
+
 export const sendTimeoutMs = 10_000
 
 /** These redirects ask for the same request at another address. Others would turn a message into a GET without a body. */
@@ -33,7 +36,7 @@ export const send = async (
     const { statusCode = 0, headers } = next === null ? first : await exchange(next, env, signal)
     if (statusCode >= 200 && statusCode < 300) return null
     const now = Date.parse(headers.date ?? '') || Date.now()
-    return { reason: `status ${statusCode}`, retryAfterMs: retryAfterMs(headers['retry-after'], now) }
+    return { reason: statusReason(statusCode), retryAfterMs: retryAfterMs(headers['retry-after'], now) }
   } catch (error) {
     return refusalAfter(error, signal)
   }

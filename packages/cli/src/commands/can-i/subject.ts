@@ -72,5 +72,5 @@ const stepIn = (word: string): Step => {
   const all = [...steps, 'register', 'configure']
   const nearest = nearestWord(word, all)
   const hint = nearest === null ? `Use one of: ${all.join(', ')}.` : `Did you mean "${nearest}"?`
-  throw new PreflightError('RP1007', `Unknown step for can-i: "${word}". ${hint}`)
+  throw new PreflightError('RP1007', `Unknown step for can-i: "${word}". ${hint}`, { target: word })
 }

@@ -1,5 +1,6 @@
 import { facts, type Lifecycle, nodeKey, type Outage, type Snapshot, valuesOf } from '@restate-preflight/core'
 import { lifecycleOf, waitingLeaders } from '@restate-preflight/core/host'
+import { outageIdentity } from '../../judge/outage-identity.ts'
 
 /** How a re-check differs from the snapshot that was checked. */
 export interface Changes {
@@ -38,7 +39,7 @@ const troublesIn = (snapshot: Snapshot): ReadonlySet<string> => {
 /** A partition that stays out for another reason is no change. Other outages change the state, or a re-check does not read them. */
 const keysOf = (outage: Outage): readonly string[] => {
   if (outage.because === 'no-answer') return [`broken ${outage.path.part} ${outage.nodes.join(' ')}`]
-  if (outage.because === 'refused') return [outage.problem]
+  if (outage.because === 'refused') return [outageIdentity(outage)]
   const hasNoLeader = outage.because === 'no-leader' || outage.because === 'leader-silent'
   return hasNoLeader ? outage.partitions.map((id) => `partition ${id}`) : []
 }
