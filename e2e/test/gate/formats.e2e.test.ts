@@ -86,14 +86,16 @@ describe('the exit code', () => {
     expect(stdout).toMatch(/^RESTATE /u)
   })
 
-  it('is named on stderr if all outputs are files, except with -q', async () => {
+  it('is named on stderr after its problems if all outputs are files, also with -q', async () => {
     const check = ['check', '--from', recording('node-killed'), '-o', `html=${fixture('only.html')}`]
-    expect(await preflight(check)).toMatchObject({
-      exitCode: 1,
-      stdout: '',
-      stderr: `Failed: grade D · 1 high finding · exit 1 · wrote ${fixture('only.html')}`,
-    })
-    expect(await preflight([...check, '-q'])).toMatchObject({ exitCode: 1, stdout: '', stderr: '' })
+    for (const flags of [[], ['-q']]) {
+      const { exitCode, stdout, stderr } = await preflight([...check, ...flags])
+      expect({ exitCode, stdout }).toEqual({ exitCode: 1, stdout: '' })
+      expect(stderr).toMatch(/^HIGH .* health\/node-alive$/mu)
+      expect(stderr.split('\n').at(-1)).toBe(
+        `Failed: grade D · 1 high finding · exit 1 · wrote ${fixture('only.html')}`,
+      )
+    }
     expect(await preflight([...check, '-o', 'nagios'])).toMatchObject({ exitCode: 1, stderr: '' })
   })
 

@@ -11,7 +11,7 @@ export {
   type LoadOptions,
 } from './load-config.ts'
 export { nearestWord } from '@restate-preflight/core/host'
-export { builtinProfiles, profileNames } from './profiles.ts'
+export { builtinProfiles, profileNames, profileOf } from './profiles.ts'
 export { resolveSettings } from './resolve-settings.ts'
 export { type Rhythm, schedulesOf } from './schedules/schedules.ts'
 export {

@@ -80,6 +80,7 @@ export {
   isWithoutNodes,
   noFabricAddress,
   onlyForSteps,
+  outOfScope,
   whyServicesAreLeftOut,
 } from './evaluate/scope.ts'
 export { checkCostText, costOf, requestsOf, typicalSize } from './facts/cost.ts'

@@ -38,6 +38,8 @@ export {
 } from './report/all-clusters.ts'
 export { buildReport, buildStatus } from './report/build-report.ts'
 export { gateAgain } from './report/gate-again.ts'
+export { withUnreadHistory, withUnrecordedRun } from './report/history-failure.ts'
+export { historyFailureTexts } from './report/policy-rules.ts'
 export { hasOpenTargets, isAwaited, isIncomplete } from './report/gate.ts'
 export type * from './show-calls/calls-report.ts'
 export { type CallsInput, listCallIds, showCalls } from './show-calls/show-calls.ts'

@@ -1,6 +1,6 @@
 import { counted, list } from '@restate-preflight/core'
 import { isCounted } from '@restate-preflight/core/host'
-import type { Report, Scope } from '@restate-preflight/engine'
+import { historyFailureTexts, type Report, type Scope } from '@restate-preflight/engine'
 import { clusterTitle } from './phrases.ts'
 import { describeUnprovenCalls, findAdvisoryProblem } from './reservations.ts'
 
@@ -64,12 +64,15 @@ const clauseOf = (report: Report): string | null => {
   if (verdict === 'failing') return counting[0] === undefined ? null : asClause(counting[0].summary)
   if (verdict === 'inconclusive') {
     const open = counting.find(({ isInconclusive }) => isInconclusive)
-    return open === undefined ? null : asClause(open.summary)
+    if (open !== undefined) return asClause(open.summary)
+    const isOfHistory = report.gate.reasons[0]?.rule === 'require-history'
+    return isOfHistory && report.history !== undefined ? historyFailureTexts[report.history.failed] : null
   }
   const unproven = describeUnprovenCalls(report)
   if (unproven !== null) return unproven
   const advisory = findAdvisoryProblem(report)
   if (advisory !== undefined) return asClause(advisory.summary)
+  if (report.history?.failed === 'read') return historyFailureTexts.read
   if (verdict === 'ok' && evidence?.isNeeded === false) return passedChecksText(report)
   if (verdict === 'degraded' && cluster.store?.weakness != null)
     return `the store works, but ${cluster.store.weakness}`

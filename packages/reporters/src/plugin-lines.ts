@@ -2,6 +2,7 @@ import { agree } from '@restate-preflight/core'
 import {
   type CheckReport,
   type CheckResult,
+  historyFailureTexts,
   isIncomplete,
   type PluginReport,
   pluginsOf,
@@ -53,8 +54,8 @@ const wasChecked = ({ counts }: PluginReport): boolean =>
   Object.entries(counts).some(([result, count]) => result !== 'skipped' && count > 0)
 
 /** Whether the checks of a plugin have run, but had nothing to examine. */
-export const isIdle = ({ grade, counts }: PluginReport): boolean =>
-  grade === null && problems.every((result) => counts[result] === 0)
+export const isIdle = ({ grade, reason, counts }: PluginReport): boolean =>
+  grade === null && reason !== historyFailureTexts.read && problems.every((result) => counts[result] === 0)
 
 const problems = ['critical', 'high', 'medium', 'low', 'advisory', 'consequence', 'unknown'] as const
 
@@ -67,14 +68,16 @@ export const unknownChecks = (report: Report): readonly CheckReport[] =>
 const isUnknown = (check: CheckReport, { unreadNodes }: PluginReport): boolean =>
   isIncomplete(check) && (unreadNodes === undefined || check.targets.judged === 0)
 
-/** At most three counts. A check whose findings are waived has neither passed nor failed. */
+/** A check whose findings are waived has neither passed nor failed. */
 const summarize = (plugin: PluginReport, report: Report): readonly string[] => {
   if (isIdle(plugin)) return []
   const failed = new Set(loweringGrade(report.findings).map(({ check }) => check))
   const found = report.findings.filter(({ severity, confirmation }) => isCounted({ severity, confirmation }))
-  const counts = { passed: 0, failed: 0, unknown: 0 }
+  const counts = { passed: 0, failed: 0, unknown: 0, 'not checked': 0 }
   for (const check of report.checks) {
-    if (pluginOf(check.id) !== plugin.name || check.outcome === 'skipped') continue
+    if (pluginOf(check.id) !== plugin.name) continue
+    if (report.history?.notChecked.includes(check.id)) counts['not checked'] += 1
+    if (check.outcome === 'skipped') continue
     if (failed.has(check.id)) counts.failed += 1
     else if (isUnknown(check, plugin)) counts.unknown += 1
     else if (found.every((one) => one.check !== check.id)) counts.passed += 1
@@ -116,7 +119,8 @@ export const countTexts = ({ counts, advisory }: PluginReport): readonly string[
 const markPlugin = (plugin: PluginReport, report: Report): PluginLine['mark'] => {
   const { name, grade, counts } = plugin
   if (isIdle(plugin)) return { glyph: '–', tone: 'faint' }
-  if (grade === null && counts.unknown > 0) return { glyph: '?', tone: 'warning' }
+  if (grade === null && (counts.unknown > 0 || plugin.reason === historyFailureTexts.read))
+    return { glyph: '?', tone: 'warning' }
   const isStopping = stoppingChecks(report).some((id) => pluginOf(id) === name)
   const isSevere = (grade === 'D' || grade === 'F') && !report.gate.passed && plugin.advisory !== true
   if (isStopping || isSevere) return { glyph: '✗', tone: 'bad' }

@@ -10,6 +10,8 @@ export interface ReporterOptions {
   readonly verbose?: boolean
   /** Only shows problems. */
   readonly problemsOnly?: boolean
+  /** Leaves out the last line, because the caller prints the result. */
+  readonly withoutResult?: boolean
   /** The program that `gate` runs if the report passes. Its arguments may be secrets. */
   readonly program?: string | undefined
   /** The documentation of checks with findings as Markdown, by ID, for formats that include it. */

@@ -6,6 +6,7 @@ import type { Report } from '@restate-preflight/engine'
 export const hasReservations = (report: Report): boolean =>
   (report.evidence?.isNeeded === true && report.evidence.source === null) ||
   (report.scope?.services.status === 'examined' && report.scope.services.isInDoubt === true) ||
+  report.history?.failed === 'read' ||
   report.cluster.impact.problem !== null ||
   describeUnprovenCalls(report) !== null ||
   findAdvisoryProblem(report) !== undefined ||

@@ -9,6 +9,7 @@ import {
 } from '@restate-preflight/core/host'
 import { checkedPlugins, isIdle, uncheckedPlugins } from './plugin-lines.ts'
 import { hasReservations } from './reservations.ts'
+import { nameOmissions } from './summary/omissions.ts'
 
 /** Why the gate passed or failed, in one line that programs may read: `Failed: 1 high finding · grade D · exit 1`. */
 export const resultText = (report: Report): string => {
@@ -17,6 +18,7 @@ export const resultText = (report: Report): string => {
   return [
     why === '' ? resultWord(report) : `${resultWord(report)}: ${why}`,
     ...(grade.letter === null ? [] : [`grade ${grade.letter}`]),
+    ...nameOmissions(report),
     `exit ${gate.exitCode}`,
   ].join(' · ')
 }
@@ -34,7 +36,7 @@ export const gradedResultText = (report: Report): string => {
   parts.push(reasonOf(report))
   if (!isExcused && advisory.length > 0) parts.push(`${advisory.length} advisory`)
   if (waived.length > 0) parts.push(`${waived.length} waived`)
-  parts.push(`exit ${gate.exitCode}`)
+  parts.push(...nameOmissions(report), `exit ${gate.exitCode}`)
   const result = isExcused ? `Passed with grade ${grade.letter}` : resultWord(report)
   return `${result}: ${parts.filter((part) => part !== '').join(' · ')}`
 }

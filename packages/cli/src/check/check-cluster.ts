@@ -7,6 +7,8 @@ import {
   type RunResult,
   runChecks,
   type WaiverSet,
+  withUnreadHistory,
+  withUnrecordedRun,
 } from '@restate-preflight/engine'
 import { withCustomNotes } from '../plugins/custom-notes.ts'
 import type { Recorder } from '../history/recorder.ts'
@@ -14,6 +16,7 @@ import { type Judging, judgingOf } from './judging.ts'
 import { throughKnownNodes } from '../connect/known-nodes.ts'
 import { openOrExplain } from '../connect/open-or-explain.ts'
 import type { Prepared } from './prepare.ts'
+import { withSkippedRequired } from './skipped-required.ts'
 import type { Progress } from '../output/progress.ts'
 import type { OpenSource } from '../connect/disposable-source.ts'
 
@@ -56,9 +59,10 @@ export const checkCluster = async (input: CheckClusterInput): Promise<RunResult>
     })
   const read = reached ?? opened
   const source = recorder?.comparing(read) ?? read
-  const { report, recording } = await runChecks({
+  const policy = input.policy ?? settings
+  const result = await runChecks({
     ...judgingOf(settings, prepared, waivers, tool),
-    policy: input.policy ?? settings,
+    policy,
     source: earlier === undefined ? source : comparedWith(source, earlier),
     also: input.also ?? [],
     isFrequent: input.isFrequent,
@@ -70,7 +74,20 @@ export const checkCluster = async (input: CheckClusterInput): Promise<RunResult>
     onPause: input.onPause,
   })
   progress?.done()
-  const result = { report: withCustomNotes(report, prepared, settings), recording }
-  if (recorder === undefined || !shouldRecord()) return result
-  return { ...result, report: await recorder.record(result) }
+  const { recording } = result
+  let { report } = result
+  const readError = recorder?.error() ?? null
+  if (readError !== null)
+    report = withUnreadHistory(report, readError, {
+      planned: prepared.plan.planned,
+      snapshot: recording,
+      policy,
+    })
+  report = withSkippedRequired(withCustomNotes(report, prepared, settings), prepared, settings)
+  if (recorder === undefined || !shouldRecord()) return { report, recording }
+
+  report = await recorder.record({ report, recording })
+  const recordError = recorder.error()
+  if (recordError !== null) report = withUnrecordedRun(report, recordError, policy)
+  return { report, recording }
 }

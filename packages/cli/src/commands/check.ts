@@ -106,9 +106,9 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
       tool: this.tool,
       earlier,
     })
-    const { publishReport, sayWritten } = await import('../output/write-formats.ts')
+    const { publishReport, sayResult } = await import('../output/write-formats.ts')
     const failures = await publishReport(outputs, report, { flags, plugins: prepared.plugins })
-    if (!flags.problems) await sayWritten(outputs, report, failures)
+    await sayResult(outputs, report, { flags, failures })
     // Last, because an error must not prevent the reports.
     if (flags['save-snapshot'] !== undefined)
       writeOutput(`${JSON.stringify(recording)}\n`, flags['save-snapshot'])
@@ -141,9 +141,10 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     })
     progress.done()
     process.exitCode = report.exitCode
-    const { sayUnwritten, sayWritten, writeAllClusters } = await import('../output/write-formats.ts')
-    const failures = await writeAllClusters(outputs, run.completed(report), { flags, stdout: streams.stdout })
-    if (!flags.problems) await sayWritten(outputs, report, failures)
+    const { sayUnwritten, sayResult, writeAllClusters } = await import('../output/write-formats.ts')
+    const completed = run.completed(report)
+    const failures = await writeAllClusters(outputs, completed, { flags, stdout: streams.stdout })
+    await sayResult(outputs, completed, { flags, failures })
     sayUnwritten(failures, streams.stderr)
   }
 }

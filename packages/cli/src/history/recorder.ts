@@ -1,6 +1,6 @@
 import type { Settings } from '@restate-preflight/config'
-import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { withEarlierSnapshot, identifyingAddress } from '@restate-preflight/core/host'
+import { type ErrorRecord, facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { withEarlierSnapshot, identifyingAddress, toErrorRecord } from '@restate-preflight/core/host'
 import type { Report, RunResult, SnapshotSource } from '@restate-preflight/engine'
 import {
   type History,
@@ -17,7 +17,7 @@ import type { StreamTraits } from '../output/streams.ts'
 import { warnAboutDamage } from './damage.ts'
 import { historyFileOf } from './history-file.ts'
 
-/** Records runs. Errors never affect a run: after the first one, nothing more is recorded. */
+/** Records runs. Errors never stop a run: after the first one, nothing more is recorded. */
 export interface Recorder extends AsyncDisposable {
   /** Adds to the snapshots of a source what was recorded of the same cluster: the last snapshot, and its history. */
   comparing(source: SnapshotSource): SnapshotSource
@@ -25,6 +25,8 @@ export interface Recorder extends AsyncDisposable {
   recordedOf(snapshot: Snapshot): Promise<RecordedCluster | undefined>
   /** Records a run, and returns its report with the history of its findings. */
   record(result: RunResult): Promise<Report>
+  /** The error that has ended the use of the history, or else the damage of its last snapshot; null if there is neither. */
+  error(): ErrorRecord | null
 }
 
 interface RecorderOptions {
@@ -52,9 +54,14 @@ export const openRecorder = (
     ...recorder,
     record: async (result) => {
       const report = await recorder.record(result)
-      const cluster = isAudit(report, settings) ? await recorder.recordedOf(result.recording) : undefined
-      // A damaged earlier report must not affect this one.
-      return cluster === undefined ? report : withChanges(report, history, cluster).catch(() => report)
+      if (!isAudit(report, settings) || recorder.error() !== null) return report
+      try {
+        const cluster = await clusterOf(history, settings.cluster, result.recording)
+        return cluster === undefined ? report : await withChanges(report, history, cluster)
+      } catch {
+        // A damaged earlier report must not affect this one.
+        return report
+      }
     },
     [Symbol.asyncDispose]: history[Symbol.asyncDispose],
   }
@@ -95,7 +102,8 @@ export const recorderIn = (
       return undefined
     }
   }
-  const earlierOf = onceFor(({ id }) => history.latest(id))
+  let damage: unknown
+  const earlierOf = onceFor(({ id }) => history.latest(id, (error) => (damage = error)))
   const historyOf = onceFor((cluster) =>
     readHistory(history, cluster, { now: Date.now(), diskCapacityBytes: settings.diskCapacityBytes }),
   )
@@ -131,6 +139,10 @@ export const recorderIn = (
       })
       if (failure !== undefined) onFailure(failure)
       return report ?? result.report
+    },
+    error: () => {
+      const error = failure ?? damage
+      return error === undefined ? null : toErrorRecord(error)
     },
     [Symbol.asyncDispose]: async () => undefined,
   }

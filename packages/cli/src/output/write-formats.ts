@@ -67,14 +67,22 @@ export const writeToStderr = async (
 export const isShown = ({ file }: Output<string>): boolean =>
   file === null || file === '/dev/stdout' || file === '/dev/stderr'
 
-/** If all outputs are files, prints the result and their names, so that a log shows why a job has failed. */
-export const sayWritten = async (
+/** If all outputs are files, prints the problems of a run that has not passed, its result and the files. With `-q`, a pass prints nothing. */
+export const sayResult = async (
   outputs: readonly Output<string>[],
   report: Report | AllClustersReport,
-  failures: readonly unknown[],
+  { flags, failures }: { readonly flags: OutputFlags; readonly failures: readonly unknown[] },
 ): Promise<void> => {
-  if (outputs.some(isShown)) return
-  const { allResultText, gradedResultText } = await import('@restate-preflight/reporters')
+  const hasPassed = 'reports' in report ? report.exitCode === 0 : report.gate.passed
+  if (outputs.some(isShown) || (hasPassed && flags.problems)) return
+  const { allPretty, allResultText, gradedResultText, pretty } = await import('@restate-preflight/reporters')
+  if (!hasPassed) {
+    const { width, color } = standardStreams(flags['no-color']).stderr
+    const options: ReporterOptions = { width, color, problemsOnly: true }
+    const problems =
+      'reports' in report ? allPretty(report, options) : pretty(report, { ...options, withoutResult: true })
+    process.stderr.write(`${problems}\n`)
+  }
   const result = 'reports' in report ? allResultText(report) : gradedResultText(report)
   // The errors name the files that were not written.
   const files = failures.length > 0 ? '' : ` · wrote ${list(outputs.flatMap(({ file }) => file ?? []))}`

@@ -2,6 +2,7 @@ import { countedChecks, type Settings } from '@restate-preflight/config'
 import type { Check, Config, Finding, Severity } from '@restate-preflight/core'
 import { compareSeverity, isAboutStep, pluginOf } from '@restate-preflight/core/host'
 import { matchesSelector, refusesFrom } from '@restate-preflight/engine'
+import { yamlValue } from '../settings/yaml-value.ts'
 import { isGateProfile, readsServices } from './custom-plugins.ts'
 
 /** A custom check that has no say in the gate, with its findings of this run. */
@@ -111,12 +112,6 @@ const countsIfRequired = ({ id }: Check, { profile }: Settings, config: Config):
 
 /** Other keys of an entry are not printed, because their values may be secrets. */
 const entryLine = (name: string, entry: Entry, hasOtherKeys: boolean): readonly string[] => {
-  const pairs = Object.entries(entry).map(([key, value]) => `${key}: ${yamlValue(value)}`)
-  if (pairs.length === 0) return []
-  return [`  ${yamlValue(name)}: { ${pairs.join(', ')} }${hasOtherKeys ? ' # keep its other keys' : ''}`]
-}
-
-const yamlValue = (value: Entry[string]): string => {
-  if (typeof value === 'object') return `[${value.map(yamlValue).join(', ')}]`
-  return typeof value === 'string' && /^[a-z][\w/-]*$/iu.test(value) ? value : JSON.stringify(value)
+  if (Object.keys(entry).length === 0) return []
+  return [`  ${yamlValue(name)}: ${yamlValue(entry)}${hasOtherKeys ? ' # keep its other keys' : ''}`]
 }

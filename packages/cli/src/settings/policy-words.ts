@@ -20,6 +20,9 @@ export const policyWords = ({ failOn, failOnUnknown, policy }: Judging): readonl
   ...(policy.maxAgeMs === undefined
     ? []
     : [`It is inconclusive if the snapshot or report is older than ${formatDuration(policy.maxAgeMs)}.`]),
+  ...(policy.requireHistory === true
+    ? ['With --record, it is inconclusive if the history cannot be read or written.']
+    : []),
   'The gate command is inconclusive if a waiver that covers a finding has expired since the check.',
   'With gate --report, it is inconclusive if the report does not contain a required check.',
 ]

@@ -121,6 +121,7 @@ const policy = settings<PolicyConfig>({
     (value) => typeof value === 'number' && value >= 0 && value <= 1,
   ),
   maxAge: duration,
+  requireHistory: z.boolean(),
 })
 
 const profile = settings<ProfileConfig>({

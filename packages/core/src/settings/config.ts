@@ -217,6 +217,8 @@ export interface PolicyConfig {
   readonly minCoverage?: number
   /** Maximum age of a saved snapshot or report. */
   readonly maxAge?: Duration
+  /** Whether a run of `serve` or with `--record` is inconclusive if it cannot read the history, or cannot be recorded. Default false. */
+  readonly requireHistory?: boolean
 }
 
 /** Settings of one check. */

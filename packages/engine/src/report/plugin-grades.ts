@@ -11,13 +11,16 @@ import {
 import { isIncomplete } from './gate.ts'
 import { currentMark, gradeOf, letterOf } from './grade.ts'
 import type { CheckCounts, CheckResult, PluginReport } from './plugin-report.ts'
+import { historyFailureTexts } from './policy-rules.ts'
 import type { CheckReport, Report } from './report.ts'
 
-/** Grades the plugins and the run, also after a change of the checks or the gate. A run gets no A if none of its plugins has a grade. */
+/** Grades the plugins and the run, also after a change of the checks or the gate. A run gets no A if none of its plugins has a grade, or if it lacks its comparisons. */
 export const withGrades = (report: Report): Report => {
   const plugins = gradePlugins(report)
   const mark = currentMark(report.grade, report.findings)
-  const isUnfounded = mark.letter === 'A' && plugins.every(({ grade }) => grade === null)
+  const lacksComparisons = report.history !== undefined && report.history.notChecked.length > 0
+  const isUnfounded =
+    mark.letter === 'A' && (lacksComparisons || plugins.every(({ grade }) => grade === null))
   return { ...report, plugins, grade: gradeOf(mark, report.verdict === 'inconclusive' || isUnfounded) }
 }
 
@@ -121,6 +124,7 @@ const whyNoGrade = ({ name, checks, lowering, isCovered }: PluginResults, report
   if (checks.every(({ targets }) => targets.judged === 0)) return 'no check could run'
   if (!isCovered) return 'some checks could not run'
   if (lowering.length > 0) return null
+  if (checks.some(({ id }) => report.history?.notChecked.includes(id))) return historyFailureTexts.read
   if (name === 'health' && report.cluster.nodes.length === 0) return 'no node was checked'
   return name === 'services' ? whyNothingToExamine(report) : null
 }

@@ -76,6 +76,15 @@ export interface Report {
     /** Lines of YAML with which the checks in the notes would stop the gate. Missing if there is nothing to change. */
     readonly configuration?: readonly string[]
   }
+  /** Missing unless checks with `required: true` in the configuration were skipped, because the run does not reach what they read. */
+  readonly skippedRequired?: {
+    /** Their IDs. */
+    readonly checks: readonly string[]
+    /** Lines of YAML with which this would stop the gate. Empty if it already does. */
+    readonly configuration: readonly string[]
+  }
+  /** Missing unless the run should have used the history, and could not. */
+  readonly history?: HistoryFailure
   /** What has changed since the last audit. Missing unless both audits were recorded. */
   readonly changes?: {
     /** The end of the last audit. */
@@ -95,6 +104,15 @@ export interface Report {
   readonly checks: readonly CheckReport[]
   readonly findings: readonly Finding[]
   readonly errors: readonly ErrorRecord[]
+}
+
+/** Why a run could not use the history. */
+export interface HistoryFailure {
+  /** `read`: earlier runs could not be read. `record`: they were read, but this run could not be added. */
+  readonly failed: 'read' | 'record'
+  readonly error: ErrorRecord
+  /** IDs of the checks that were skipped because of it. */
+  readonly notChecked: readonly string[]
 }
 
 /** A finding that has come or gone between two audits, or a change of the cluster. */

@@ -1,4 +1,4 @@
-import type { Snapshot } from '@restate-preflight/core'
+import type { PreflightError, Snapshot } from '@restate-preflight/core'
 import type { Recording } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import type { MetricId } from '../metrics/metrics.ts'
@@ -37,7 +37,7 @@ export interface History extends AsyncDisposable {
   /** All runs with their numbers and reports, the earliest first. Reads them in small pages. */
   export(cluster: number): AsyncIterable<ExportedRun>
   /** The snapshot of the last run; null if there is none, or it is damaged. */
-  latest(cluster: number): Promise<Snapshot | null>
+  latest(cluster: number, onDamage?: (error: PreflightError) => void): Promise<Snapshot | null>
   /** Periods that ended after `from`, the earliest first. */
   periods(cluster: number, query: PeriodsQuery): Promise<readonly Period[]>
   /** The numbers of some metrics in each run, the oldest first. */

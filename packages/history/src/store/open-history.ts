@@ -75,7 +75,14 @@ const historyIn = (access: Access, { now = Date.now }: HistoryOptions): History 
         page = await read((session) => runsAfter(session, id, last))
       }
     },
-    latest: (id) => read((session) => latestOf(session, id)),
+    latest: (id, onDamage) =>
+      read((session) => {
+        const damaged = (what: string): void => {
+          session.damaged(what)
+          onDamage?.(damageOf(access.name, what))
+        }
+        return latestOf({ ...session, damaged }, id)
+      }),
     periods: (id, query) => listOf(id, (db, { lastRunAt }) => periodsOf(db, id, query, lastRunAt)),
     numbers,
     series: async (id, { metric, subject, from }) =>

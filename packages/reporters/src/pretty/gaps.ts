@@ -3,10 +3,18 @@ import { agree, counted, type ErrorRecord, isOutOfReach, nodeName } from '@resta
 import { standingOf } from '@restate-preflight/core/host'
 import { listed, wrap } from './layout.ts'
 import { outcomeMarks } from './marks.ts'
-import { stepsBlock, textWidth, title, type Block, type Page } from './page.ts'
+import { commandBlock, stepsBlock, textWidth, title, type Block, type Page } from './page.ts'
 import { unknownChecks } from '../plugin-lines.ts'
+import type { Omission } from '../summary/omissions.ts'
 
 const maxReasons = 3
+
+/** What was left out, and the configuration that changes this. */
+export const omissionLines = (page: Page, { text, setting }: Omission): Block => {
+  const lines = wrap(text, textWidth(page))
+  if (setting === undefined) return lines
+  return [...lines, ...stepsBlock(page, [{ text: setting.advice }]), ...commandBlock(page, setting.lines, 2)]
+}
 
 /** Checks that could not run, with the reason. Empty if a finding explains them or the gate fails anyway. */
 export const unknownLines = (page: Page, report: Report): Block => {

@@ -6,10 +6,11 @@ import { clusterTitle, gradeText, verdictGlyphs, verdictTones } from '../phrases
 import { gradeScale, stoppingChecks, uncheckedPlugins } from '../plugin-lines.ts'
 import type { Reporter, ReporterOptions } from '../reporter.ts'
 import { gradedResultText, resultText, shownVerdict } from '../result.ts'
+import { findOmissions } from '../summary/omissions.ts'
 import { changeLines } from './changes.ts'
 import { checkBlocks } from './checks.ts'
 import { findingBlocks, noteLines } from './findings.ts'
-import { hiddenText, outOfReachLines, unknownLines } from './gaps.ts'
+import { hiddenText, omissionLines, outOfReachLines, unknownLines } from './gaps.ts'
 import { headerLines } from './header.ts'
 import { hanging, wrap, wrapParts } from './layout.ts'
 import {
@@ -40,7 +41,8 @@ export const pretty: Reporter = (original, options = {}) => {
   ].filter((block) => block.length > 0)
   const { impact, lifecycle } = report.cluster
   const isHealthy = problems.length === 0 && report.verdict === 'ok' && impact.problem === null
-  const isQuiet = isHealthy && isBrief
+  const omissions = findOmissions(report)
+  const isQuiet = isHealthy && isBrief && omissions.length === 0
   const hidden = page.verbose || isQuiet ? '' : hiddenText(report)
   return joinBlocks([
     isQuiet
@@ -55,11 +57,12 @@ export const pretty: Reporter = (original, options = {}) => {
     problems.length === 0 && impact.problem !== null ? stepsBlock(page, lifecycle.nextSteps) : [],
     isBrief ? [] : changeLines(page, report),
     isQuiet ? [] : customCheckLines(page, report),
+    ...omissions.map((omission) => omissionLines(page, omission)),
     waiverNotes(page, report),
     page.verbose ? trafficBlock(page, report.cluster.services?.traffic) : [],
     ...checkBlocks(page, report),
     page.verbose ? gateLines(page, report) : [],
-    isQuiet && !page.verbose ? [] : resultLines(page, report, options),
+    (isQuiet && !page.verbose) || options.withoutResult === true ? [] : resultLines(page, report, options),
   ])
 }
 

@@ -5,6 +5,7 @@ import { printable } from '@restate-preflight/reporters/formats'
 import { onSameCluster } from '../../advice/same-cluster.ts'
 import { type CheckRequest, checkTarget } from '../../check/check-target.ts'
 import { prepareForGate, wantedOf } from '../../check/prepare.ts'
+import { withSkippedRequired } from '../../check/skipped-required.ts'
 import { expectedIn } from '../../compat/files.ts'
 import { readReport } from '../../connect/source.ts'
 import { type ChosenSettings, withTargetFor } from '../../connect/with-nodes.ts'
@@ -37,7 +38,8 @@ export const checkTargets = async (
     policy: { ...policy, policy: { ...policy.policy, requiredChecks: [] } },
     wait: leftMs > 0 ? { forMs: leftMs, onObstacle } : undefined,
   })
-  return other.report.gate.passed ? report : other.report
+  const { skippedRequired: _, ...ofAdminApi } = other.report
+  return ofAdminApi.gate.passed ? report : ofAdminApi
 }
 
 /** Applies the rules of the gate to the report of an earlier run. */
@@ -52,7 +54,8 @@ export const judgeSavedReport = async (
     nowMs: systemClock.now(),
     wanted: expectedIn(saved, wantedOf(prepared), { named: settings.select, config: loaded.config }),
   })
-  return onSameCluster(withCustomNotes(report, prepared, settings), flags, settings)
+  const noted = withSkippedRequired(withCustomNotes(report, prepared, settings), prepared, settings)
+  return onSameCluster(noted, flags, settings)
 }
 
 /** Prints the title of the finding that fails the gate, or else the first reason of the gate. */
