@@ -1,4 +1,4 @@
-# Local plugins only: generating needs no network.
+# test/generate.ts provides the plugin.
 version: v2
 inputs:
   - directory: .

@@ -1,5 +1,4 @@
-import { execFileSync } from 'node:child_process'
-import { join } from 'node:path'
+import { readFileSync } from 'node:fs'
 import {
   create,
   createFileRegistry,
@@ -9,19 +8,11 @@ import {
   type FileRegistry,
 } from '@bufbuild/protobuf'
 import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt'
-
-const packageRoot = join(import.meta.dirname, '..')
+import { descriptorFile } from './checksum.ts'
 
 /** What `proto/` defines, read without the generated code. */
 export const definitions: FileRegistry = createFileRegistry(
-  fromBinary(
-    FileDescriptorSetSchema,
-    execFileSync(
-      join(packageRoot, '../../node_modules/.bin/buf'),
-      ['build', '--as-file-descriptor-set', '--output', '-'],
-      { cwd: packageRoot },
-    ),
-  ),
+  fromBinary(FileDescriptorSetSchema, readFileSync(descriptorFile)),
 )
 
 export const definitionOf = (typeName: string): DescMessage => {
