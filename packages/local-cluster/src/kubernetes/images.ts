@@ -22,7 +22,7 @@ export interface Image {
 export const pause = (): Image => ({
   name: pauseImage,
   entrypoint: ['/bin/busybox', 'sleep', '2147483647'],
-  files: { '/bin/busybox': execaSync('sh', ['-c', 'command -v busybox']).stdout },
+  files: withLibraries('/bin/busybox', execaSync('sh', ['-c', 'command -v busybox']).stdout),
 })
 
 /** The server and restatectl. */
@@ -34,18 +34,22 @@ export const restateImage = (version: ServerVersion): Image => ({
 
 /** The command that was built in the folder `cli`, with the layout and the user of our Dockerfile, and the Node.js of this process. */
 export const preflightImage = (cli: string): Image => {
-  const libraries = execaSync('ldd', [process.execPath]).stdout.match(/\/\S+/g) ?? []
   const parts = ['package.json', 'oclif.manifest.json', 'bin', 'dist']
   return {
     name: 'local.test/restate-preflight:test',
     entrypoint: ['/bin/node', '/restate-preflight/bin/restate-preflight.js'],
     user: '65534',
     files: {
-      '/bin/node': process.execPath,
-      ...Object.fromEntries(libraries.map((path) => [path, path])),
+      ...withLibraries('/bin/node', process.execPath),
       ...Object.fromEntries(parts.map((part) => [`/restate-preflight/${part}`, join(cli, part)])),
     },
   }
+}
+
+/** A program with its shared libraries. For a static program, `ldd` fails and lists none. */
+const withLibraries = (path: string, program: string): Image['files'] => {
+  const libraries = execaSync('ldd', [program], { reject: false }).stdout.match(/\/\S+/g) ?? []
+  return { [path]: program, ...Object.fromEntries(libraries.map((library) => [library, library])) }
 }
 
 /** Builds an image in the format of `docker save`, and gives it to the containerd of a machine unless that has its name. */
