@@ -103,7 +103,7 @@ describe('a single node', () => {
     // Without calls, no query needs memory.
     await untilShown(cluster, ['check'], /^0 /)
     await using counter = await serveCounter()
-    await registerService(cluster.node('n1').adminUrl, counter)
+    await developerAt(cluster.node('n1')).register(counter)
     await developerAt(cluster.node('n1')).call('Counter/a/add')
     await untilShown(cluster, ['check'], /^3 .* `admin.query-engine.memory-size`/)
     expect(await shown(cluster, 'status')).toMatch(/^0 \? .* The calls of the services could not be read/)

@@ -30,7 +30,7 @@ describe('a single node with unusual settings', () => {
     })
     await cluster.provision({ partitions: 1 })
     await cluster.waitUntilServing({ settled: false })
-    await registerService(cluster.node('n1').adminUrl, service)
+    await developerAt(cluster.node('n1')).register(service)
   })
   afterAll(async () => {
     await cluster.stop()

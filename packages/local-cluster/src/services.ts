@@ -7,6 +7,7 @@ import {
 } from 'node:http2'
 import type { AddressInfo } from 'node:net'
 import { createEndpointHandler } from '@restatedev/restate-sdk'
+import { until } from './harness/until.ts'
 import type { LocalNode } from './types.ts'
 
 /** A running endpoint with services, which can be registered in clusters. */
@@ -49,7 +50,7 @@ export const serveEndpoint = async (
 
 /** What a developer does with the Admin API and the ingress of a node. Each method throws unless the status is 2xx. */
 export interface Developer {
-  /** Returns the ID of the deployment. `fields` are added to the request, for example `force`. */
+  /** Returns the ID of the deployment once the ingress knows its services. `fields` are added to the request, for example `force`. */
   register(endpoint: Pick<ServiceEndpoint, 'uri'>, fields?: object): Promise<string>
   /** Removes a deployment by force, which is the only way that Restate offers. */
   remove(deployment: string): Promise<void>
@@ -70,8 +71,12 @@ export const developerAt = ({
   const admin: Developer['admin'] = (method, path, body) => request(method, `${adminUrl}${path}`, body)
   return {
     admin,
-    register: async ({ uri }, fields) =>
-      ((await admin('POST', '/deployments', { uri, ...fields })) as { readonly id: string }).id,
+    register: async ({ uri }, fields = {}) => {
+      const registration = (await admin('POST', '/deployments', { uri, ...fields })) as Registration
+      const isDryRun = 'dry_run' in fields && fields.dry_run === true
+      if (!isDryRun) await untilIngressKnows(ingressUrl, registration)
+      return registration.id
+    },
     remove: async (deployment) => void (await admin('DELETE', `/deployments/${deployment}?force=true`)),
     call: (target, input) => request('POST', `${ingressUrl}/${target}`, input),
     send: async (target, { input, delay } = {}) => {
@@ -80,6 +85,32 @@ export const developerAt = ({
     },
     sql: async <Row>(query: string) =>
       ((await admin('POST', '/query', { query })) as { readonly rows: Row[] }).rows,
+  }
+}
+
+interface Registration {
+  readonly id: string
+  readonly services: readonly { readonly name: string }[]
+}
+
+/** An ingress learns of a registration after the Admin API has confirmed it, and answers 404 until then. */
+const untilIngressKnows = (ingressUrl: string, { id, services }: Registration): Promise<void> =>
+  until(
+    `the ingress knows the services of ${id}`,
+    async () => {
+      const known = await listServices(ingressUrl)
+      return known === null || services.every(({ name }) => known.includes(name))
+    },
+    { everyMs: 50, timeoutMs: 60_000 },
+  )
+
+/** Null if the ingress does not answer. Some tests register through a node without one. */
+const listServices = async (ingressUrl: string): Promise<readonly string[] | null> => {
+  try {
+    const response = await fetch(`${ingressUrl}/restate/health`, { signal: AbortSignal.timeout(5_000) })
+    return ((await response.json()) as { readonly services?: readonly string[] }).services ?? null
+  } catch {
+    return null
   }
 }
 

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import { developerAt } from '../services.ts'
 import type { LocalCluster, LocalNode } from '../types.ts'
-import { addTo, registerService, serveCounter } from './counter-service.ts'
+import { addTo, serveCounter } from './counter-service.ts'
 
 /** Enough keys that each of a few partitions has some. */
 const keys = Array.from({ length: 24 }, (_, index) => `key-${index}`)
@@ -15,7 +16,7 @@ export interface Counter extends AsyncDisposable {
 /** Serves a counter on 127.0.0.1 and registers it in the cluster. */
 export const counterIn = async (cluster: LocalCluster): Promise<Counter> => {
   const service = await serveCounter()
-  await registerService(cluster.nodes[0]?.adminUrl ?? '', service)
+  await developerAt(cluster.nodes[0] ?? cluster.node('n1')).register(service)
 
   const call = (node: LocalNode, key: string, timeoutMs: number, input?: string) =>
     addTo(node, key, AbortSignal.timeout(timeoutMs), input)
