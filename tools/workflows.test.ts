@@ -84,7 +84,7 @@ it.for([
 
 it('publishes only after the steps that a release needs', () => {
   expect(readFileSync(join(root, '.github/workflows/release.yml'), 'utf8')).toMatch(
-    /\.ci\/run\n.*\.ci\/weekly short\n.*needs: build/s,
+    /\.ci\/run\n.*\.ci\/weekly short advice\n.*needs: build/s,
   )
 })
 

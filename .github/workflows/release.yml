@@ -9,7 +9,7 @@ permissions:
 jobs:
   build:
     runs-on: ubuntu-24.04
-    timeout-minutes: 150
+    timeout-minutes: 240
     steps:
       - uses: actions/checkout@v5
         with:
@@ -28,7 +28,7 @@ jobs:
       - uses: actions/setup-python@v6
         with:
           python-version: '3.11'
-      - run: sudo --preserve-env env "PATH=$PATH" .ci/weekly short
+      - run: sudo --preserve-env env "PATH=$PATH" .ci/weekly short advice
       - uses: actions/upload-artifact@v7
         with:
           name: package
