@@ -41,22 +41,22 @@ const results: Reporter = {
     ).concat([module, ...module.children.allSuites()].flatMap((suite) => suite.errors().map(describeError)))
     if (module.ok())
       rmSync(join(import.meta.dirname, '.vitest/evidence', file), { recursive: true, force: true })
-    const { root } = module.project.config
     const command = [
       ...['PREFLIGHT_DRIVER', 'PREFLIGHT_REPEAT'].flatMap((name) =>
         name in process.env ? `${name}=${process.env[name]}` : [],
       ),
-      `npm run test:file -- ${relative(import.meta.dirname, root)} ${relative(root, module.moduleId)}`,
+      `npm run test:file -- ${file}`,
     ].join(' ')
     const notes = Array.from(module.children.allTests()).flatMap((test) =>
       test.annotations().map(({ message }) => message),
     )
     store(file, { command, ms: collectDuration + duration, states, failures, notes })
   },
-  onTestRunEnd: (_modules, unhandled) => {
+  onTestRunEnd: (modules, unhandled) => {
     if (unhandled.length === 0) return
     const root = relative(import.meta.dirname, process.cwd())
-    const command = `npm run test:file -- ${root} ${process.argv.slice(3).join(' ')}`
+    const files = modules.map(({ moduleId }) => relative(import.meta.dirname, moduleId))
+    const command = `npm run test:file -- ${files.join(' ')}`
     store(`${root}/unhandled errors`, { command, ms: 0, states: [], failures: unhandled.map(describeError) })
   },
 }

@@ -27,9 +27,14 @@ const vitest = (...args) => ({
   options: { cwd: '{projectRoot}' },
 })
 
+/** Fails if one of the files is missing. */
+const listed = (root, files) => ({
+  command: ['node tools/test-file.ts', ...files.map((file) => `${root}/${file}`)].join(' '),
+})
+
 const repeating = (root) => ({
-  ...vitest(...repeatedTests[root]),
-  options: { cwd: '{projectRoot}', env: { PREFLIGHT_REPEAT: '1' } },
+  ...listed(root, repeatedTests[root]),
+  options: { env: { PREFLIGHT_REPEAT: '1' } },
 })
 
 const testsOf = (root) => {
@@ -43,8 +48,8 @@ const testsOf = (root) => {
       cache: root !== 'tools',
       outputs: ['{workspaceRoot}/.vitest/results/{projectRoot}'],
     },
-    ...(long.length > 0 && { 'test-long': vitest(...long) }),
-    ...(deep.length > 0 && { 'test-depth': vitest(...deep) }),
+    ...(long.length > 0 && { 'test-long': listed(root, long) }),
+    ...(deep.length > 0 && { 'test-depth': listed(root, deep) }),
     ...(root in repeatedTests && { 'test-repeats': repeating(root) }),
   }
 }

@@ -183,7 +183,7 @@ export const tasks = {
   release: { command: 'node tools/release.ts' },
   test: { needs: ['server'], command: 'node tools/run-tests.ts quick' },
   'test:long': { needs: ['binaries'], command: 'node tools/run-tests.ts' },
-  'test:file': { needs: ['build'], command: 'vitest run --root' },
+  'test:file': { needs: ['server', 'build'], command: 'node tools/test-file.ts' },
   proof: { group: proofs },
   bench: { group: benchmarks },
 }
