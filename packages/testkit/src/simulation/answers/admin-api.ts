@@ -136,6 +136,8 @@ export const adminRows = (
     }),
   )
   switch (/^-- restate-preflight: (\w+)/.exec(sql)?.[1] ?? '') {
+    case 'partitions':
+      return [{ count: 0 }]
     case 'counts':
       return [
         ...open.map((calls) => ({

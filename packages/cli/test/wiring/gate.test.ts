@@ -1,0 +1,128 @@
+import { beforeEach, describe, expect, it, vi } from 'vitest'
+import {
+  configFile,
+  deploy,
+  enterWorkspace,
+  exitCodes,
+  readReport,
+  run,
+  startCluster,
+  writeJson,
+} from './workspace.ts'
+
+beforeEach(enterWorkspace)
+
+const passing = 'health/node-alive --from healthy.json'
+const failing = 'health/node-alive --from node-killed.json'
+
+describe('the command', () => {
+  it.for([
+    [passing, 0, ['command']],
+    [`${passing} -o json=report.json`, 0, ['command']],
+    [`${passing} -o json=healthy.json/report.json`, 2, []],
+    [failing, 1, ['on-fail']],
+    [`${failing} -o json=healthy.json/report.json`, 1, ['on-fail']],
+    [`${passing} --fail-on sometimes`, 2, []],
+  ] as const)('of gate %s exits with %i and runs %j', async ([args, exitCode, ran]) => {
+    expect(await deploy(args)).toMatchObject({ exitCode, ran, stdout: '' })
+  })
+
+  it.for([
+    ['sh -c "exit 7"', 7],
+    ['sh -c "kill -TERM $$"', 143],
+    ['./healthy.json', 126],
+    ['./gone', 127],
+  ] as const)('%s gives the gate the exit code %i', async ([command, expected]) => {
+    const { exitCode, stderr } = await run(`gate ${passing} -- ${command}`)
+    expect([exitCode, stderr.includes('RP1018')]).toEqual([expected, command.startsWith('./')])
+  })
+
+  it('may be left out, but not after the dashes', async () => {
+    expect(await exitCodes(`gate ${passing}`, '', '--', '--explain --')).toEqual([0, 2, 0])
+  })
+
+  it.for([passing, failing])('is shown without its arguments by gate %s', async (args) => {
+    const { stderr } = await run(`gate ${args} -- touch secret`)
+    expect(stderr).toContain('touch')
+    expect(stderr).not.toContain('secret')
+  })
+
+  it('is only named in a requested report if it does not run', async () => {
+    expect((await deploy(`${failing} -o pretty`)).stdout).toContain('touch')
+    expect((await deploy(`${passing} -o pretty`)).stdout).not.toContain('touch')
+  })
+})
+
+it.for([
+  ['', true],
+  ['-o json', true],
+  ['-o pretty=report.txt', true],
+  ['-o pretty', false],
+] as const)('prints the findings to stderr with "%s": %s', async ([flags, isPrinted]) => {
+  expect((await run(`gate ${failing} ${flags}`)).stderr.includes('n3')).toBe(isPrinted)
+})
+
+it('does not pass a saved report once its waiver has expired', async () => {
+  writeJson('own.json', {
+    version: 1,
+    waivers: [
+      {
+        id: 'disk',
+        check: 'health/node-alive',
+        reason: 'a new disk',
+        expires: new Date(Date.now() + 3_600_000),
+      },
+    ],
+  })
+  await run(`check ${failing} --waivers own.json -o json=report.json`)
+  const args = 'health/node-alive --report report.json'
+  expect(await deploy(args)).toMatchObject({ exitCode: 0, ran: ['command'] })
+  vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 2 * 3_600_000)
+  expect(await deploy(args)).toMatchObject({ ran: ['on-fail'] })
+})
+
+describe('a wait', () => {
+  const startWaiting = async (): Promise<string> =>
+    `provisioning -s ${(await startCluster({ nodes: 1, from: 'waiting' })).addresses[0]}`
+
+  it('ends at its deadline', async () => {
+    expect(await deploy(`${await startWaiting()} --wait 100ms`)).toMatchObject({ ran: ['on-fail'] })
+  })
+
+  it.for([
+    ['SIGINT', 130],
+    ['SIGTERM', 143],
+  ] as const)('names its finding, and runs nothing after %s', async ([signal, exitCode]) => {
+    const args = await startWaiting()
+    const { findings } = await readReport(`check ${args}`)
+    // The earlier listeners belong to the test runner.
+    const interrupt = vi.fn().mockImplementationOnce(() => process.listeners(signal).at(-1)?.(signal))
+    const outcome = await deploy(`${args} --wait 30s`, interrupt)
+    expect(outcome).toMatchObject({ exitCode, ran: [] })
+    expect(outcome.stderr.split('\n')[0]).toContain(findings[0]?.summary)
+  })
+})
+
+describe('a saved report', () => {
+  it('must include the selected checks', async () => {
+    await run(`check ${passing} -o json=report.json`)
+    expect(
+      await exitCodes('gate --report report.json', 'health/node-alive', 'health/metadata-quorum'),
+    ).toEqual([0, 3])
+  })
+
+  it.for([
+    [-1, 0, /^report\.json .* old/],
+    [-3, 3, /^report\.json .* old/],
+    [0.01, 0, /^report\.json .* ahead/],
+  ] as const)('from %d hours after now exits with %i', async ([hours, exitCode, age]) => {
+    const report = await readReport(`check ${passing}`)
+    vi.spyOn(Date, 'now').mockReturnValue(Date.parse(report.run.endedAt) - hours * 3_600_000)
+    writeJson('report.json', report)
+    writeJson(configFile, { profiles: { default: { policy: { maxAge: '2h' } } } })
+    expect(await run('gate health/node-alive --report report.json')).toMatchObject({
+      exitCode,
+      stderr: expect.stringMatching(age),
+    })
+  })
+})
