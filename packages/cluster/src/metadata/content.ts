@@ -1,5 +1,5 @@
 import { isCachedKey } from '@restate-preflight/core/helpers'
-import type { Decoded } from '@restate-preflight/core/model'
+import { type Decoded, parseEpochKey } from '@restate-preflight/core/model'
 import {
   bodyVersionOf,
   type MetadataContent,
@@ -39,7 +39,7 @@ export const contentOf = (
 type Secrets = 'hide' | 'keep'
 
 const decode = (key: string, bytes: Uint8Array, secrets: Secrets): DecodedValue<MetadataObject> => {
-  switch (isCachedKey(key) ? key : epoch.test(key) ? 'epoch' : 'plain') {
+  switch (isCachedKey(key) ? key : parseEpochKey(key) !== null ? 'epoch' : 'plain') {
     case 'nodes_config':
       return named(decoders.nodesConfiguration(bytes), (value) => ({ kind: 'nodes-configuration', value }))
     case 'partition_table':
@@ -53,8 +53,6 @@ const decode = (key: string, bytes: Uint8Array, secrets: Secrets): DecodedValue<
       return plain(key, bytes, secrets)
   }
 }
-
-const epoch = /^pp_epoch_\d+$/
 
 const named = <T>(
   { codec, bytes, body }: DecodedValue<T>,

@@ -47,3 +47,6 @@ export interface MetadataValue<T> {
   readonly codec: number | null
   readonly body: Decoded<T>
 }
+
+/** The ID of the partition in the key of its epoch; null for any other key. */
+export const parseEpochKey = (key: string): string | null => /^pp_epoch_(\d+)$/.exec(key)?.[1] ?? null

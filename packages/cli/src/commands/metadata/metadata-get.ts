@@ -3,6 +3,7 @@ import * as Flags from '@oclif/core/flags'
 import { PreflightError } from '@restate-preflight/core'
 import { cachedKeys, isCachedKey } from '@restate-preflight/core/helpers'
 import { mayHoldSecrets, metadataPlaces } from '@restate-preflight/core/host'
+import { parseEpochKey } from '@restate-preflight/core/model'
 import { PreflightCommand } from '../../running/base-command.ts'
 import { startRun } from '../../running/command-run.ts'
 import { repeatable } from '../../flags/flags.ts'
@@ -130,7 +131,7 @@ const validate = (
   { watch, from }: { readonly watch: boolean; readonly from: string | undefined },
 ): void => {
   const showsBytes = formats.some((format) => format !== 'pretty' && format !== 'json')
-  if (formats.includes('restatectl') && !isCachedKey(key) && !/^pp_epoch_\d+$/.test(key)) {
+  if (formats.includes('restatectl') && !isCachedKey(key) && parseEpochKey(key) === null) {
     throw new PreflightError(
       'RP1007',
       `The restatectl format is only for ${cachedKeys.join(', ')} and pp_epoch_N. For ${key}, use json or raw.`,

@@ -4,14 +4,14 @@
  */
 
 import {
-  epochKey,
   type Log,
   type Logs,
   type NodesConfiguration,
+  parseEpochKey,
   type PartitionTable,
+  type RegisteredNode,
   type Segment,
 } from '../../model/index.ts'
-import { nodeKey } from '../../snapshot/snapshot.ts'
 import type { NameOf } from '../../words/node-names.ts'
 import type { MetadataObject } from '../content.ts'
 import type { MetadataChange } from './change.ts'
@@ -35,7 +35,7 @@ export const impossibleChanges = (
     return inTable(key, before.value, after.value)
   if (before.kind !== 'epoch' || after.kind !== before.kind) return []
   if (BigInt(after.value.epoch) >= BigInt(before.value.epoch)) return []
-  const partition = key.slice(epochKey(0).length - 1)
+  const partition = parseEpochKey(key) ?? key
   return diffEpoch(key, partition, before.value, { ...before.value, epoch: after.value.epoch }, nameOf)
 }
 
@@ -88,31 +88,36 @@ const inNodes = (
   after: NodesConfiguration,
 ): readonly MetadataChange[] => {
   const earlier = new Map(before.nodes.map((node) => [node.id, node]))
-  const nodes = after.nodes.map(({ id, currentGeneration: { generation } }) => ({
-    key: nodeKey(id),
-    generation,
-    starts: generation - (earlier.get(id)?.currentGeneration.generation ?? 0),
-  }))
-  const spareVersions = nodes.reduce(
-    (left, { starts }) => left - Math.max(starts, 0),
-    after.version - before.version,
-  )
+  const later = new Map(after.nodes.map((node) => [node.id, node]))
+  const countStarts = ({ id, currentGeneration }: RegisteredNode): number =>
+    currentGeneration.generation - (earlier.get(id)?.currentGeneration.generation ?? 0)
+  const allStarts = after.nodes.reduce((sum, node) => sum + Math.max(countStarts(node), 0), 0)
+  const spareVersions = after.version - before.version - allStarts
   const hadSoundNames = before.nodes.every(({ id, name }) => before.nameLookup[name] === id)
-  return diffNodes(key, before, after).filter(({ subject, what }) => {
-    if (subject.kind === 'cluster') return what === 'name'
-    const node = nodes.find((one) => one.key === subject.id)
-    if (node === undefined) return what === 'node (without a tombstone)'
-    const mayBeNew = spareVersions + Math.max(node.starts, 0) > node.generation
-    return !mayBeNew && ((what === 'name' && hadSoundNames) || (what === 'generation' && node.starts < 0))
+  // The earlier nodes with only the impossible changes applied.
+  const nodes = before.nodes.flatMap((old) => {
+    const node = later.get(old.id)
+    if (node === undefined) return after.tombstones.includes(old.id) ? old : []
+    const starts = countStarts(node)
+    const mayBeNew = spareVersions + Math.max(starts, 0) > node.currentGeneration.generation
+    if (mayBeNew) return old
+    return {
+      ...old,
+      name: hadSoundNames ? node.name : old.name,
+      currentGeneration: starts < 0 ? node.currentGeneration : old.currentGeneration,
+    }
   })
+  return diffNodes(key, before, { ...before, clusterName: after.clusterName, nodes })
 }
 
 /** Partitions are only created in an empty table. Servers drop the name of the database when they write it. */
 const inTable = (key: string, before: PartitionTable, after: PartitionTable): readonly MetadataChange[] => {
   if (!isSoundTable(before.partitions.toSorted((a, b) => a.id - b.id))) return []
-  return diffPartitions(key, before, after).filter(
-    ({ subject, what }) => subject.kind === 'partition' && what !== 'database',
-  )
+  const comparedPart = ({ partitions }: PartitionTable): PartitionTable => ({
+    ...before,
+    partitions: partitions.map(({ database: _dropped, ...partition }) => partition),
+  })
+  return diffPartitions(key, comparedPart(before), comparedPart(after))
 }
 
 /** Whether each key has one partition, and each partition its own log. A change to any other table may be its repair. */

@@ -1,5 +1,5 @@
 import { type NameOf, nodeKey } from '@restate-preflight/core'
-import { epochKey } from '@restate-preflight/core/model'
+import { parseEpochKey } from '@restate-preflight/core/model'
 import {
   type MetadataContent,
   type MetadataNode,
@@ -73,12 +73,10 @@ export const diffObjects = (
   if (before.kind === 'logs' && after.kind === before.kind)
     return diffLogs(key, before.value, after.value, nameOf)
   if (before.kind === 'epoch' && after.kind === before.kind)
-    return diffEpoch(key, partitionOf(key), before.value, after.value, nameOf)
+    return diffEpoch(key, parseEpochKey(key) ?? key, before.value, after.value, nameOf)
   if (before.kind === 'plain' && after.kind === before.kind) return diffPlain(key, before.value, after.value)
   return changesOf(key, { kind: 'metadata-key', id: key }, [['kind', before.kind, after.kind]])
 }
-
-const partitionOf = (key: string): string => key.slice(epochKey(0).length - 1)
 
 const presence = (content: MetadataContent | null): string | null =>
   content === null ? null : `version ${text(content.version)}, ${content.bytes} bytes`

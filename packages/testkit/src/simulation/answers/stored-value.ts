@@ -8,6 +8,7 @@ import {
   tableBody,
   type Encoding,
 } from './metadata-values.ts'
+import { parseEpochKey } from '@restate-preflight/core/model'
 
 export interface EncodedValue {
   readonly version: number
@@ -45,8 +46,8 @@ export const createEncoder = (encoding: Encoding): Encoder => {
       if (key === 'nodes_config') return valueOf(store.nodes, nodesBody)
       if (key === 'partition_table') return valueOf(store.table, tableBody)
       if (key === 'bifrost_config') return valueOf(store.logs, logsBody)
-      const partition = /^pp_epoch_(\d+)$/.exec(key)?.[1]
-      const entry = partition === undefined ? undefined : store.epochs[Number(partition)]
+      const partition = parseEpochKey(key)
+      const entry = partition === null ? undefined : store.epochs[Number(partition)]
       return entry == null
         ? undefined
         : valueOf(entry, (body, context) => epochBody(Number(partition), body, context))

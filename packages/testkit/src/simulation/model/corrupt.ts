@@ -1,4 +1,4 @@
-import type { U64 } from '@restate-preflight/core/model'
+import { parseEpochKey, type U64 } from '@restate-preflight/core/model'
 import { committed } from './changes.ts'
 import type { ClusterModel, MetadataStore, StoreEntry } from './state.ts'
 
@@ -70,7 +70,7 @@ const withEntry = (
       case 'bifrost_config':
         return { ...store, logs: change(store.logs) }
       default: {
-        const partition = Number(key.replace(/^pp_epoch_/, ''))
+        const partition = Number(parseEpochKey(key))
         const entry = store.epochs[partition]
         if (entry == null) throw new RangeError(`the store has no ${key}`)
         return { ...store, epochs: store.epochs.with(partition, change(entry)) }

@@ -1,4 +1,5 @@
 import type { NodeSettings } from '@restate-preflight/core/model'
+import { restateDurationMs } from '@restate-preflight/core/helpers'
 
 /** When a node takes snapshots of the partitions that it leads. If both are set, both must be reached. */
 export interface SnapshotSchedule {
@@ -30,31 +31,13 @@ export const snapshotScheduleOf = (settings: NodeSettings): SnapshotSchedule | n
   const text = settings['worker.snapshots.snapshot-interval'] ?? null
   const records = settings['worker.snapshots.snapshot-interval-num-records'] ?? null
   if (text === null && records === null) return null
-  const seconds = text === null ? 0 : secondsIn(text)
+  const seconds = text === null ? 0 : restateDurationMs(text) / 1_000
   const retained = Number(settings['worker.snapshots.num-retained'] ?? 1)
-  if (seconds === null || !Number.isFinite(Number(records)) || !Number.isFinite(retained)) return undefined
+  if (![seconds, Number(records), retained].every(Number.isFinite)) return undefined
   return {
     interval: text === null ? null : { text, seconds },
     records: records === null ? null : Number(records),
     retained,
     idleRecords: idleRecordsOf(retained, settings['worker.durability-mode']),
   }
-}
-
-const units: ReadonlyMap<string, number> = new Map([
-  ['d', 86_400],
-  ['h', 3_600],
-  ['m', 60],
-  ['s', 1],
-  ['ms', 0.001],
-])
-
-/** The seconds of a duration as Restate prints it, for example `1d 12h`; null if it has another unit. */
-const secondsIn = (text: string): number | null => {
-  const parts = text.split(' ').map((part) => {
-    const [, count, unit = ''] = /^(\d+)([a-z]+)$/.exec(part) ?? []
-    return Number(count) * (units.get(unit) ?? Number.NaN)
-  })
-  const sum = parts.reduce((total, part) => total + part, 0)
-  return Number.isNaN(sum) ? null : sum
 }
