@@ -12,6 +12,8 @@ export interface Output<Format extends string> {
   readonly format: Format
   /** Null for stdout. */
   readonly file: string | null
+  /** The permissions of the file. Default: those that it has, or the usual ones. */
+  readonly mode?: number
 }
 
 /**
@@ -94,9 +96,9 @@ export const writeReport = <Report extends object>(
   report: Report,
   pretty: (report: Report, style: StreamTraits) => string,
 ): void => {
-  for (const { format, file } of outputs) {
+  for (const { format, file, mode } of outputs) {
     const style = { width, color: color && file === null, isTerminal: isTerminal && file === null }
-    writeOutput(format === 'json' ? json(report) : pretty(report, style), file)
+    writeOutput(format === 'json' ? json(report) : pretty(report, style), file, mode)
   }
 }
 

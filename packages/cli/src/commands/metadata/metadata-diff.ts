@@ -4,7 +4,7 @@ import { PreflightError } from '@restate-preflight/core'
 import { PreflightCommand } from '../../running/base-command.ts'
 import { startRun } from '../../running/command-run.ts'
 import { repeatable } from '../../flags/flags.ts'
-import { endOfWatch, interruptedOr, intervalOf, metadataFlags } from './metadata-flags.ts'
+import { endOfWatch, interruptedOr, intervalOf, metadataFlags, protectSecrets } from './metadata-flags.ts'
 import { parseOutputs, watchesAsJson } from '../../output/outputs.ts'
 
 export default class MetadataDiff extends PreflightCommand {
@@ -45,7 +45,7 @@ Exit codes: 0 no differences, 1 differences found, 3 some metadata could not be 
   override async run(): Promise<void> {
     const { args, flags } = await this.parse(MetadataDiff)
     const settings = this.settingsFrom(await this.readConfig(flags), flags)
-    const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
+    const outputs = protectSecrets(parseOutputs(flags.output ?? [], ['pretty', 'json']), flags)
     const intervalMs = intervalOf(flags.interval)
     const keys = flags.key ?? []
     const redact = !flags['no-redact']

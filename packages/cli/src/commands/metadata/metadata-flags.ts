@@ -2,6 +2,7 @@ import * as Flags from '@oclif/core/flags'
 import { abortCause, exitCodes, signalExitCode } from '@restate-preflight/engine'
 import { durationOf } from '../../flags/flag-values.ts'
 import { configFlags, connectionFlags, outputFlags } from '../../flags/flags.ts'
+import type { Output } from '../../output/outputs.ts'
 
 const {
   'admin-url': _url,
@@ -52,3 +53,10 @@ export const interruptedOr = (signal: AbortSignal, exitCode: number): number => 
 /** A timeout is the normal end of watching. */
 export const endOfWatch = (signal: AbortSignal): number =>
   signalExitCode(abortCause(signal)) ?? exitCodes.passed
+
+/** Only their owner can read the files of a command with `--no-redact`. */
+export const protectSecrets = <Format extends string>(
+  outputs: readonly Output<Format>[],
+  flags: { readonly 'no-redact': boolean },
+): readonly Output<Format>[] =>
+  flags['no-redact'] ? outputs.map((output) => ({ ...output, mode: 0o600 })) : outputs

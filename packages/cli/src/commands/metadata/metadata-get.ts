@@ -7,7 +7,14 @@ import { parseEpochKey } from '@restate-preflight/core/model'
 import { PreflightCommand } from '../../running/base-command.ts'
 import { startRun } from '../../running/command-run.ts'
 import { repeatable } from '../../flags/flags.ts'
-import { endOfWatch, fromFlag, interruptedOr, intervalOf, metadataFlags } from './metadata-flags.ts'
+import {
+  endOfWatch,
+  fromFlag,
+  interruptedOr,
+  intervalOf,
+  metadataFlags,
+  protectSecrets,
+} from './metadata-flags.ts'
 import type { GetRequest } from './get.ts'
 import { parseOutputs, writeOutput, watchesAsJson } from '../../output/outputs.ts'
 import { readRecording } from '../../connect/source.ts'
@@ -69,7 +76,10 @@ Exit codes: 0 the key exists and can be decoded, 1 the key does not exist or can
     const { args, flags } = await this.parse(MetadataGet)
     const settings = this.settingsFrom(await this.readConfig(flags), flags)
     const wanted = [...(flags.output ?? []), ...(flags.raw ? ['raw'] : []), ...(flags.hex ? ['hex'] : [])]
-    const outputs = parseOutputs(wanted, ['pretty', 'json', 'raw', 'hex', 'restatectl'])
+    const outputs = protectSecrets(
+      parseOutputs(wanted, ['pretty', 'json', 'raw', 'hex', 'restatectl']),
+      flags,
+    )
     const { at, node } = flags
     const request: GetRequest = { key: args.key, at, node, redact: !flags['no-redact'] }
     validate(
@@ -87,7 +97,7 @@ Exit codes: 0 the key exists and can be decoded, 1 the key does not exist or can
       const { getReportOf } = await import('./in-snapshot.ts')
       const saved = getReportOf(await readRecording(flags.from), args.key)
       return run.finish(saved, {
-        outputs: parseOutputs(wanted, ['pretty', 'json']),
+        outputs: protectSecrets(parseOutputs(wanted, ['pretty', 'json']), flags),
         exitCode: getExitCode(saved),
         pretty: metadataGetPretty,
       })
@@ -112,15 +122,15 @@ Exit codes: 0 the key exists and can be decoded, 1 the key does not exist or can
     const { dumpLines } = await import('./dump.ts')
     const { width, color } = run.streams.stdout
     const raw = result.read.status === 'present' ? result.read.raw : null
-    for (const { format, file } of outputs) {
+    for (const { format, file, mode } of outputs) {
       const pretty = metadataGetPretty(report, { width, color: color && file === null })
-      if (format === 'json') writeOutput(json(report), file)
-      else if (format === 'pretty') writeOutput(pretty, file)
+      if (format === 'json') writeOutput(json(report), file, mode)
+      else if (format === 'pretty') writeOutput(pretty, file, mode)
       else if (format === 'restatectl' && raw !== null && report.error === null)
-        writeOutput(documentOf(args.key, raw), file)
+        writeOutput(documentOf(args.key, raw), file, mode)
       // There is no value to print. The reason is written to stderr, so that it does not end up in a pipe.
       else if (raw === null || format === 'restatectl') process.stderr.write(pretty)
-      else writeOutput(format === 'raw' ? raw : `${dumpLines(raw).join('\n')}\n`, file)
+      else writeOutput(format === 'raw' ? raw : `${dumpLines(raw).join('\n')}\n`, file, mode)
     }
   }
 }

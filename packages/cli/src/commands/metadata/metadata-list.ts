@@ -2,7 +2,14 @@ import { exitCodes } from '@restate-preflight/engine'
 import { PreflightCommand } from '../../running/base-command.ts'
 import { withDefaultNode } from '../../connect/with-nodes.ts'
 import { startRun } from '../../running/command-run.ts'
-import { endOfWatch, fromFlag, interruptedOr, intervalOf, metadataFlags } from './metadata-flags.ts'
+import {
+  endOfWatch,
+  fromFlag,
+  interruptedOr,
+  intervalOf,
+  metadataFlags,
+  protectSecrets,
+} from './metadata-flags.ts'
 import { parseOutputs, watchesAsJson } from '../../output/outputs.ts'
 
 export default class MetadataList extends PreflightCommand {
@@ -23,7 +30,7 @@ Exit codes: 0 all keys were read and decoded, 1 a key cannot be decoded, 3 a key
     const { flags } = await this.parse(MetadataList)
     const given = this.settingsFrom(await this.readConfig(flags), flags)
     const settings = flags.from === undefined ? withDefaultNode(given) : given
-    const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
+    const outputs = protectSecrets(parseOutputs(flags.output ?? [], ['pretty', 'json']), flags)
     const intervalMs = intervalOf(flags.interval)
     using run = startRun(flags, settings, { prepared: null })
     const { signal } = run
