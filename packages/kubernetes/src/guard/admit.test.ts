@@ -1,8 +1,9 @@
 import type { V1Pod } from '@kubernetes/client-node'
+import { facts } from '@restate-preflight/core'
 import { describe, expect, it } from 'vitest'
 import { guardApi } from '../../test/guard-api.ts'
 import { pod, podWithStatus, working } from '../../test/guard-objects.ts'
-import { degraded, guardIn, type Scene } from '../../test/guard-scenes.ts'
+import { cluster, degraded, guardIn, type Scene } from '../../test/guard-scenes.ts'
 import type { AdmissionRequest } from './admission.ts'
 import { admitter } from './admit.ts'
 import { guardMetrics } from './metrics.ts'
@@ -106,4 +107,15 @@ it('approves a pod once, however often the API server asks', async () => {
   const { ask, state, count } = start()
   expect([...(await Promise.all([ask(), ask()])), await ask()]).toEqual([allowed, allowed, allowed])
   expect([state().sequence, count('create events')]).toEqual([1, 1])
+})
+
+it('lets a pod go that would not start again, with a warning', async () => {
+  const restate = cluster().change(facts.nodesConfiguration, (value) => ({
+    ...value,
+    nodes: value.nodes.map((node) => (node.id === 1 ? { ...node, storageState: 'disabled' as const } : node)),
+  }))
+  expect(await start({ restate }).ask()).toEqual({
+    isAllowed: true,
+    warning: expect.stringContaining('disabled, and would exit when it starts') as unknown,
+  })
 })

@@ -77,5 +77,6 @@ const admissionOf = (decision: GuardDecision | null): Admission => {
   if (result === 'warned')
     return { isAllowed: true, warning: `restate-preflight would deny this. ${message}` }
   // Without it, a dry run looks the same if the guard is not reached.
-  return { isAllowed: true, warning: attempt.isDryRun ? `restate-preflight allows this. ${message}` : null }
+  const isShown = attempt.isDryRun || decision.isWarning === true
+  return { isAllowed: true, warning: isShown ? `restate-preflight allows this. ${message}` : null }
 }

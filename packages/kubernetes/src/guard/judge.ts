@@ -119,6 +119,7 @@ const askCanI = async (
   const unjudged = to === undefined ? [] : unjudgedIn(snapshot, to)
   const verdict = firstVerdict(answerRules, { ...seen, question, report }) ?? {
     ...allowed('safe', report.because, ...unjudged, ...caveats),
+    ...(report.wouldNotStart && { isWarning: true }),
     rule: 'can-i',
   }
   const { members } = membersIn(snapshot)

@@ -15,6 +15,8 @@ export interface RuleResult {
   readonly outcome: 'exempt' | 'anyway' | 'safe' | 'denied'
   /** Whole sentences. */
   readonly message: string
+  /** Whether the caller has to see the message of a yes. */
+  readonly isWarning?: boolean
   /** Whether a denial ends by itself. */
   readonly isTemporary?: boolean
   /** How to get past a denial, if the annotation of the pod is not the way. */

@@ -38,6 +38,7 @@ export const buildCanIReport = (asked: Asked, { tool, abortedBy }: CanIOptions):
     alreadyBroken: asked.alreadyBroken,
     waitFor: asked.waitFor,
     pause: asked.pause,
+    ...(asked.wouldNotStart && { wouldNotStart: true }),
     notes: [...(question.ambiguities ?? []), ...asked.notes],
     nextSteps: asked.nextSteps,
     largest: question.withLargest === true ? largestIn(asked.situation) : null,

@@ -39,6 +39,8 @@ export interface CanIReport {
   readonly waitFor: readonly string[]
   /** What stops until the nodes are back; null unless this is accepted with `--downtime`. */
   readonly pause: Pause | null
+  /** Set for a yes to stopping a node that would exit when it starts again. */
+  readonly wouldNotStart?: true
   /** What happens during and after the step, and what to consider. */
   readonly notes: readonly string[]
   readonly nextSteps: readonly Action[]

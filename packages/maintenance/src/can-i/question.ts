@@ -53,6 +53,7 @@ export interface Judged extends Pick<
   | 'alreadyBroken'
   | 'waitFor'
   | 'pause'
+  | 'wouldNotStart'
   | 'notes'
   | 'nextSteps'
   | 'consequences'

@@ -372,3 +372,20 @@ it('claims less, but still says yes, if the ingress ports are closed to this mac
     notes: expect.arrayContaining(['Calls were not tried: port 8080 is closed.']),
   })
 })
+
+it('lets a node stop that would not start again, and says so', () => {
+  const cluster = clusterBuilder().change(facts.nodesConfiguration, (configuration) => ({
+    ...configuration,
+    nodes: configuration.nodes.map((node) =>
+      node.id === 3 ? { ...node, storageState: 'disabled' as const } : node,
+    ),
+  }))
+  expect(answerFor(cluster, stop(3))).toMatchObject({
+    answer: 'yes',
+    because: expect.stringContaining(
+      'but n3 (N3) has the storage state disabled, and would exit when it starts',
+    ),
+    wouldNotStart: true,
+  })
+  expect(answerFor(clusterBuilder(), stop(3))).not.toHaveProperty('wouldNotStart')
+})

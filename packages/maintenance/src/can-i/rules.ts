@@ -18,6 +18,7 @@ import { othersTakeOver } from './yes.ts'
 import { recordsStuck } from './progress.ts'
 import { versionUnknown } from '../upgrade/path.ts'
 import { memberSlow, memberStuck } from './weak-members.ts'
+import { nodeWouldExit, withExitWarning } from './would-exit.ts'
 
 /** An answer with the name of the rule that gave it. */
 export interface Ruling extends Judged {
@@ -29,8 +30,10 @@ export const applyRules = (situation: NodeSituation): Ruling => {
   const { accepted = [] } = situation.question
   const overridden: string[] = []
   for (const { name, judge } of rules) {
-    const judged = judge(situation)
-    if (judged === null) continue
+    const given = judge(situation)
+    if (given === null) continue
+    const judged =
+      given.answer === 'yes' && !('unread' in situation) ? withExitWarning(given, situation) : given
     const { consequences } = judged
     if (consequences?.every((one) => accepted.includes(one)) === true) {
       overridden.push(`Accepted: ${judged.because}.`)
@@ -110,7 +113,7 @@ export const rules: readonly NodeRule<NodeSituation>[] = [
     { name: 'version-unsupported', judge: versionUnsupported },
     { name: 'version-unknown', judge: versionUnknown },
     { name: 'migration-too-long', judge: migrationTooLong },
-    { name: 'node-would-exit', judge: stopping.nodeWouldExit },
+    { name: 'node-would-exit', judge: nodeWouldExit },
     { name: 'no-node-left', judge: removal.noNodeLeft },
     { name: 'too-few-nodes-left', judge: removal.tooFewNodesLeft },
     { name: 'metadata-writes-refused', judge: writesRefused },

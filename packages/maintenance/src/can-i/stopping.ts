@@ -16,14 +16,7 @@ import {
   workWithout,
 } from '@restate-preflight/core'
 import { isSilent } from '@restate-preflight/core/helpers'
-import {
-  admitLogServers,
-  brokenBeside,
-  cautionFor,
-  listNodes,
-  toAction,
-  withoutDanger,
-} from '@restate-preflight/core/host'
+import { brokenBeside, listNodes, toAction } from '@restate-preflight/core/host'
 import type { Blocker } from '@restate-preflight/engine/parts'
 import { blockerOf } from './loss-text.ts'
 import { acceptPause, alreadyBroken } from './pause.ts'
@@ -31,30 +24,6 @@ import { type Judged, noDetails } from './question.ts'
 import type { Modelled } from './situation.ts'
 import { viewPauseMs } from './steadiness.ts'
 import { askAgain, findOutWhy, otherNodesDown, remediesIn, waysOut } from './ways-out.ts'
-
-/** A log server refuses to start in these states (`crates/log-server/src/service.rs`). */
-export const nodeWouldExit = ({ snapshot, parts, lifecycle, question }: Modelled): Judged | null => {
-  if (question.step !== 'restart' && question.step !== 'upgrade') return null
-  const exiting = parts.configuration.nodes.filter(
-    ({ id, roles, storageState }) =>
-      question.nodes.has(id) &&
-      roles.includes('log-server') &&
-      (storageState === 'disabled' || storageState === 'data-loss') &&
-      !isSilent(lifecycle.nodes.get(nodeKey(id))?.state),
-  )
-  const [first] = exiting
-  if (first === undefined) return null
-  const reason = `${parts.nameOf(first.id)} has the storage state ${first.storageState}, and would exit when it starts`
-  return {
-    ...noDetails,
-    answer: 'no',
-    because: reason,
-    blockers: [{ subsystem: 'logs', reason, count: exiting.length, examples: [] }],
-    notes: ['It does start without the role `log-server`.'],
-    nextSteps: withoutDanger(admitLogServers(exiting, parts.nameOf), cautionFor(snapshot)).map(toAction),
-    consequences: ['storage-state'],
-  }
-}
 
 export const onlyNode = (situation: Modelled): Judged | null => {
   const { parts, question } = situation
