@@ -156,6 +156,7 @@ describe('a partition whose replicas all stop', () => {
 
   it.each<[string, 'yes' | 'no', Replay]>([
     ['can start again from a snapshot', 'yes', { archived: '30', trimPoint: '30' }],
+    ['cannot if the snapshot is ahead of the log', 'no', { archived: '9000', trimPoint: '30' }],
     ['cannot if the trim point is unknown', 'no', { archived: '30', trimPoint: null }],
     ['can start again from a log that was never trimmed', 'yes', {}],
     ['cannot if the log was trimmed, and there is no snapshot', 'no', { trimPoint: '1' }],

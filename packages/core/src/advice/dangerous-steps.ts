@@ -13,10 +13,11 @@ import { rejoiningSeconds } from '../lifecycle/transitions.ts'
 import { nodeNames } from '../words/node-names.ts'
 import { type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
 import { agree, list } from '../words/words.ts'
+import { findSnapshotsAhead } from '../cluster/snapshots-ahead.ts'
 
 /** Why dangerous steps are withheld. */
 export interface Caution {
-  readonly kind: 'replicas-disagree' | 'logs-split' | 'not-steady' | 'not-confirmed'
+  readonly kind: 'replicas-disagree' | 'logs-split' | 'not-steady' | 'not-confirmed' | 'snapshots-ahead'
   /** A clause, such as `n2 (N2) has just started`. */
   readonly because: string
   /** The step that replaces them. */
@@ -34,7 +35,7 @@ export interface Basis {
  * their checks are skipped or waived. Leave out `basis` for steps that follow from one read for certain.
  */
 export const cautionFor = (snapshot: Snapshot, basis?: Basis): Caution | null =>
-  cautionIn(snapshot) ?? (basis === undefined ? null : unconfirmed(basis))
+  cautionIn(snapshot) ?? (basis === undefined ? null : unconfirmed(basis)) ?? snapshotsAhead(snapshot)
 
 /** The steps without the dangerous ones. What to do instead takes the place of the first of them. */
 export const withoutDanger = (
@@ -42,8 +43,11 @@ export const withoutDanger = (
   caution: Caution | null,
 ): readonly ActionText[] => {
   if (caution === null) return steps
-  const isWithheld = (step: ActionText): boolean =>
-    draftOf(step).dangerous === true || (caution.kind === 'logs-split' && takesSnapshots(step))
+  const isWithheld = (step: ActionText): boolean => {
+    const isDangerous = draftOf(step).dangerous === true
+    if (caution.kind === 'snapshots-ahead') return isDangerous && takesSnapshots(step)
+    return isDangerous || (caution.kind === 'logs-split' && takesSnapshots(step))
+  }
   const first = steps.findIndex(isWithheld)
   return steps.flatMap((step, index) => (index === first ? caution.instead : isWithheld(step) ? [] : step))
 }
@@ -85,6 +89,21 @@ const replicasDisagree = (snapshot: Snapshot): Caution | null => {
     instead: {
       text: `Change nothing for this yet, because ${because}. Solve that first:`,
       command: preflight('check', 'health/replicas-intact'),
+    },
+  }
+}
+
+/** Restate discards a new snapshot while the repository has a later one, so trimming the log would lose its records. */
+const snapshotsAhead = (snapshot: Snapshot): Caution | null => {
+  const views = [...valuesOf(snapshot, facts.clusterState).values()]
+  if (views.every((view) => findSnapshotsAhead(view).size === 0)) return null
+  const because = 'the latest snapshots are ahead of their logs'
+  return {
+    kind: 'snapshots-ahead',
+    because,
+    instead: {
+      text: `Do not trim logs yet, because ${because}. Solve that first:`,
+      command: preflight('explain', 'health/snapshots-taken'),
     },
   }
 }

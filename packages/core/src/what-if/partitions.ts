@@ -11,6 +11,7 @@ import { nodesInRole } from './readiness.ts'
 import { lastLsnOf, replicaReadiness } from './replicas.ts'
 import { segmentsToReplay, type StoredSegment } from './replay.ts'
 import { needsRepository, usableSnapshotLsn } from './snapshots.ts'
+import { findSnapshotsAhead } from '../cluster/snapshots-ahead.ts'
 
 /**
  * Partitions with replicas on the same nodes. A partition works as long as one replica that has applied its log is left. Without one, it can
@@ -48,7 +49,10 @@ export const partitionComponents = (parts: ClusterParts): readonly Component[] =
     const isCatchingUp = states.includes('ready') && states.includes('arriving')
     const others = candidates.filter((node) => !nodes.has(node))
     const archivedLsn = usableSnapshotLsn(id, others, seen)
-    const isBlocked = parts.isRepositoryDown === true && others.some((node) => needsRepository(parts, node))
+    // A new replica starts from the latest snapshot even if the log is complete, and breaks if that is ahead of the log.
+    const isAhead = [...views.values()].some((view) => findSnapshotsAhead(view).has(id))
+    const isBlocked =
+      (isAhead || parts.isRepositoryDown === true) && others.some((node) => needsRepository(parts, node))
     const takesLong = parts.isBeforeStep === true && lastLsnOf(id, views) - (archivedLsn ?? 0n) > maxReplay
     const replay =
       isCatchingUp || takesLong || isBlocked || chain.length === 0 || isFrozen(epoch.placementPolicy)

@@ -7,7 +7,7 @@ import {
   replicasIn,
   restatectl,
 } from '@restate-preflight/core'
-import { newestView } from '@restate-preflight/core/helpers'
+import { findSnapshotsAhead, newestView } from '@restate-preflight/core/helpers'
 import type { PartitionTable } from '@restate-preflight/core/model'
 
 export const archivedRecordsTrimmed = defineCheck({
@@ -73,6 +73,7 @@ export const archivedRecordsTrimmed = defineCheck({
     if (untrimmed.length === 0) return
     const view = newestView(available('views'), options.maxAgeMs)
     if (view === undefined) return unknown('no admin node has a fresh view of the partitions')
+    if (findSnapshotsAhead(view).has(partition)) return
     const archived = replicasIn(view, partition).map(({ replica }) => BigInt(replica.archivedLsn ?? 0))
     const end = untrimmed
       .map(({ baseLsn }) => BigInt(baseLsn) - 1n)

@@ -18,6 +18,18 @@ const archived = (archivedLsn: ReplicaView['archivedLsn']) => ({ leader: { archi
 
 checkTester(snapshotsTaken, {
   passes: [
+    {
+      name: 'a leader that is still catching up with the latest snapshot',
+      snapshot: withSnapshots(clusterBuilder({ nodes: 1 }), hourly, {
+        leader: { archivedLsn: '712', lastAppliedLsn: '162', replayStatus: 'catching-up' },
+      }),
+    },
+    {
+      name: 'a snapshot of the last record',
+      snapshot: withSnapshots(clusterBuilder(), hourly, {
+        leader: { archivedLsn: '712', lastAppliedLsn: '712' },
+      }),
+    },
     { name: 'a single worker without a snapshot destination', snapshot: clusterBuilder({ nodes: 1 }) },
     {
       name: 'workers that trim logs without snapshots, which another check reports',
@@ -41,6 +53,30 @@ checkTester(snapshotsTaken, {
   ],
   finds: [
     {
+      name: 'snapshots from after the backup that was restored',
+      snapshot: withSnapshots(clusterBuilder({ nodes: 1, partitions: 1 }), hourly, {
+        leader: { archivedLsn: '712', lastAppliedLsn: '162' },
+      }),
+      findings: [
+        {
+          message: 'ahead-of-log',
+          targets: ['N1'],
+          severity: 'medium',
+          data: { gaps: ['Partition 0: the snapshot ends at LSN 712, and the log at LSN 162'] },
+        },
+      ],
+    },
+    ...(
+      [
+        ['info', 600],
+        ['medium', 90_000],
+      ] as const
+    ).map(([severity, uptimeSeconds]) => ({
+      name: `no known snapshot ${uptimeSeconds} s after a start as ${severity}`,
+      snapshot: withSnapshots(clusterBuilder({ nodes: 1 }), {}, { ...archived(null), uptimeSeconds }),
+      findings: [{ message: 'not-scheduled' as const, targets: ['N1'], severity }],
+    })),
+    {
       name: 'workers without a snapshot destination',
       snapshot: clusterBuilder({ nodes: 2 }),
       findings: ['N1', 'N2'].map((node) => ({
@@ -52,7 +88,7 @@ checkTester(snapshotsTaken, {
     },
     {
       name: 'workers with a destination and no interval',
-      snapshot: withSnapshots(clusterBuilder(), {}, archived(null)),
+      snapshot: withSnapshots(clusterBuilder(), {}, { ...archived(null), uptimeSeconds: 90_000 }),
       findings: [
         { message: 'not-scheduled', targets: ['N1'], data: { node: 'N1', partitions: ['0', '3'] } },
         { message: 'not-scheduled', targets: ['N2'], data: { partitions: ['1'] } },

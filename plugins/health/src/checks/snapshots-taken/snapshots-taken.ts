@@ -1,8 +1,9 @@
 import { defineCheck, facts, freshness, replicasIn, restatectl } from '@restate-preflight/core'
-import { versionsWith } from '@restate-preflight/core/helpers'
+import { findSnapshotsAhead, versionsWith } from '@restate-preflight/core/helpers'
 import type { ClusterStateView, ReplicaView } from '@restate-preflight/core/model'
 import { partitionsOfWorker } from '../../led-partitions.ts'
 import { answeredValue } from '../../silence.ts'
+import { mayHaveForgottenSnapshots } from '../../forgotten-snapshots.ts'
 
 export const snapshotsTaken = defineCheck({
   id: 'health/snapshots-taken',
@@ -36,17 +37,31 @@ export const snapshotsTaken = defineCheck({
       ],
     },
     'not-scheduled': {
-      summary: '{node} {node|has|have} a snapshot destination, but never {node|takes|take} snapshots',
+      summary: '{node} {node|has|have} a snapshot destination, but no schedule for snapshots',
       details:
         'Neither `snapshot-interval` nor `snapshot-interval-num-records` is set, and no snapshot of {partitions|partition|partitions} {partitions} is known.',
       impact:
-        'Logs are never trimmed, so disks fill up. A replica on a new node has to replay the whole log before it can take over.',
+        'Unless you take snapshots yourself, logs are never trimmed, so disks fill up. A replica on a new node has to replay the whole log before it can take over.',
       fix: [
         {
           text: 'Set `snapshot-interval` in the section `[worker.snapshots]` of the configuration, for example to "1h", and restart the workers one at a time.',
           tasks: ['configure'],
         },
         { text: 'To take the first snapshots now:', command: restatectl('snapshots', 'create') },
+      ],
+    },
+    'ahead-of-log': {
+      summary:
+        'The latest {partitions|snapshot|snapshots} of {partitions|partition|partitions} {partitions} {partitions|is|are} ahead of the log',
+      details: '{gaps}.',
+      impact:
+        'The volumes were restored without the repository, or a copy of the cluster uses it too. Restate discards new snapshots, and a replica that starts from the repository breaks.',
+      fix: [
+        {
+          text: 'Set `destination` in the section `[worker.snapshots]` of the configuration to an empty prefix, and restart the workers one at a time.',
+          tasks: ['configure'],
+        },
+        { text: 'Then take new snapshots:', command: restatectl('snapshots', 'create') },
       ],
     },
     'repository-unreadable': {
@@ -81,14 +96,28 @@ export const snapshotsTaken = defineCheck({
       return
     }
     const { view, led, uptimeSeconds } = partitionsOfWorker(context)
+    const ahead = led.filter(({ partitionId }) => findSnapshotsAhead(view).has(partitionId))
+    if (ahead.length > 0) {
+      const gaps = ahead.map(
+        (one) =>
+          `Partition ${one.partitionId}: the snapshot ends at LSN ${one.archivedLsn}, and the log at LSN ${one.lastAppliedLsn}`,
+      )
+      report('ahead-of-log', { partitions: idsOf(ahead), gaps })
+    }
     const schedule =
       settings['worker.snapshots.snapshot-interval'] ??
       settings['worker.snapshots.snapshot-interval-num-records'] ??
       null
     if (schedule === null) {
       const partitions = led.filter(({ partitionId }) => !hasSnapshot(view, partitionId))
-      if (partitions.length > 0) report('not-scheduled', { node, partitions: idsOf(partitions) })
-      return
+      if (partitions.length === 0) return
+      // A job may take snapshots with restatectl. Without a schedule, a leader does not look for those from before its start.
+      const mayExist = mayHaveForgottenSnapshots(facts.configuration, view, context.now)
+      return report(
+        'not-scheduled',
+        { node, partitions: idsOf(partitions) },
+        mayExist ? { severity: 'info' } : {},
+      )
     }
     const unread = led.filter(({ archivedLsn }) => archivedLsn === null)
     if (unread.length > 0 && uptimeSeconds >= startSeconds)

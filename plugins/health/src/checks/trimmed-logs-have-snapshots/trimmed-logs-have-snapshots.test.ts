@@ -51,8 +51,8 @@ checkTester(trimmedLogsHaveSnapshots, {
       snapshot: withSnapshots(trimmed(), hourly, { leader: { archivedLsn: '12' } }),
       findings: [
         {
-          message: 'no-snapshot',
-          severity: 'medium',
+          message: 'snapshot-not-known',
+          severity: 'info',
           targets: ['0'],
           data: {
             gap: 'Partition 0: records up to LSN 30 were trimmed, and the latest snapshot that its replicas know ends at LSN 12',

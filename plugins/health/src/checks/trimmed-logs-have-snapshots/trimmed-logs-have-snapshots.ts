@@ -8,8 +8,9 @@ import {
   replicasIn,
   restatectl,
 } from '@restate-preflight/core'
-import { newestView } from '@restate-preflight/core/helpers'
-import type { ClusterStateView, NodeSettings } from '@restate-preflight/core/model'
+import { findSnapshotsAhead, newestView } from '@restate-preflight/core/helpers'
+import type { NodeSettings } from '@restate-preflight/core/model'
+import { mayHaveForgottenSnapshots } from '../../forgotten-snapshots.ts'
 
 export const trimmedLogsHaveSnapshots = defineCheck({
   id: 'health/trimmed-logs-have-snapshots',
@@ -43,8 +44,21 @@ export const trimmedLogsHaveSnapshots = defineCheck({
         { text: 'Then take a snapshot of each partition:', command: restatectl('snapshots', 'create') },
       ],
     },
+    'snapshot-not-known': {
+      summary:
+        'The latest {partition|snapshot|snapshots} of {partition|partition|partitions} {partition} {partition|is|are} not known',
+      details: '{gap}.',
+      impact:
+        'Restate trims a log only after a snapshot, so a worker that has stopped since has probably taken a later one.',
+      fix: [
+        {
+          text: 'To be sure, take a snapshot of each partition:',
+          command: restatectl('snapshots', 'create'),
+        },
+      ],
+    },
   },
-  run({ target, options, facts, available, nameOf, report, unknown }) {
+  run({ target, now, options, facts, available, nameOf, report, unknown, notApplicable }) {
     const trimPoint = BigInt(facts.trimPoint)
     const workers = facts.register.nodes.filter(({ roles }) => roles.includes('worker'))
     // A single worker does not need snapshots, and Restate trims its logs without them.
@@ -52,6 +66,8 @@ export const trimmedLogsHaveSnapshots = defineCheck({
     const partition = Number(target.id)
     const view = newestView(available('views'), options.maxAgeMs)
     if (view === undefined) return unknown('no admin node has a fresh view of the partitions')
+    if (findSnapshotsAhead(view).has(partition))
+      return notApplicable('its latest snapshot is ahead of its log: see health/snapshots-taken')
     const replicas = replicasIn(view, partition)
     const archived = replicas
       .map(({ replica }) => BigInt(replica.archivedLsn ?? 0))
@@ -81,16 +97,16 @@ export const trimmedLogsHaveSnapshots = defineCheck({
       archived > 0n &&
       hasDestination &&
       !settings.some((own) => own['worker.durability-mode'] === 'replica-set-only') &&
-      !workers.every(({ id }) => hasRunForOneDay(view, id))
+      mayHaveForgottenSnapshots(facts.register, view, now)
     const latest = mayBeOutdated ? 'the latest snapshot that its replicas know' : 'the latest snapshot'
     report(
-      'no-snapshot',
+      mayBeOutdated ? 'snapshot-not-known' : 'no-snapshot',
       {
         partition,
         gap: `Partition ${partition}: records up to LSN ${trimPoint} were trimmed, and ${archived === 0n ? 'there is no snapshot' : `${latest} ends at LSN ${archived}`}`,
         replicas: replicas.map(({ node }) => nodeKey(node.id)),
       },
-      mayBeOutdated ? { severity: 'medium' } : {},
+      mayBeOutdated ? { severity: 'info' } : {},
     )
   },
 })
@@ -105,7 +121,3 @@ const willRead = ({ node }: ReplicaOnNode, settings: NodeSettings = {}): boolean
   (settings['worker.snapshots.snapshot-interval'] ??
     settings['worker.snapshots.snapshot-interval-num-records'] ??
     null) !== null
-
-/** A worker forgets the snapshots that it has taken when it stops. The next leader usually takes a new one within a day. */
-const hasRunForOneDay = (view: ClusterStateView, worker: number): boolean =>
-  view.nodes.some((node) => node.id === worker && node.state === 'alive' && node.uptimeSeconds >= 86_400)
