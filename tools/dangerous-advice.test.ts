@@ -47,7 +47,7 @@ describe('advice that can destroy data or prevent a repair', () => {
     const steps = globSync('{packages,plugins}/*/src/**/*.ts', { cwd: root })
       .filter((file) => !file.endsWith('.test.ts') && !file.startsWith('packages/local-cluster/'))
       // Its warning replaces the advice to restart, so it must never be withheld.
-      .filter((file) => file !== 'packages/engine/src/report/safe-restarts.ts')
+      .filter((file) => file !== 'packages/engine/src/report/restart-ban.ts')
       .flatMap((file) =>
         dangerousStepsIn(readFileSync(join(root, file), 'utf8')).map((step) => ({ file, ...step })),
       )

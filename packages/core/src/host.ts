@@ -2,7 +2,7 @@
  * For programs that read clusters, run checks or print reports. It may change in any release.
  * @packageDocumentation
  */
-export { actionText, commandOf, draftOf, firstSteps, toAction } from './advice/action.ts'
+export { actionText, commandOf, draftOf, firstSteps, toAction, type MarkedAction } from './advice/action.ts'
 export { commandLines } from './advice/command-lines.ts'
 export { changeEach, listCalls } from './calls/call-commands.ts'
 export { type Move, moveOf, withoutOtherCaveats } from './calls/moves.ts'
@@ -12,6 +12,7 @@ export {
   distinctSteps,
   maxPodsInAdvice,
   podsIn,
+  stepsInPods,
   stepToDiagnose,
   type ServerStep,
 } from './advice/pod-steps.ts'
@@ -52,7 +53,7 @@ export {
   standings,
 } from './checks/standing.ts'
 export { collectorsOf, pluginApiVersion, pluginDefect } from './checks/plugin.ts'
-export { renderMessage } from './checks/render-message.ts'
+export { fillMessage, renderMessage } from './checks/render-message.ts'
 export { isStandardSchema } from './checks/standard-schema.ts'
 export { hasResults } from './cluster/broken-paths.ts'
 export { closedLogs } from './cluster/closed-logs.ts'

@@ -13,6 +13,7 @@ import {
   actionsFor,
   commandOf,
   commandText,
+  type MarkedAction,
   redirectionText,
   shellWord,
   withoutOtherCaveats,
@@ -84,7 +85,7 @@ export const onSameCluster = <Report extends object>(
     restatectl: { address, 'tls-ca': ca, 'tls-cert': cert, 'tls-key': key },
     adminUrl: run?.adminUrl ?? (snapshot && valueOf(snapshot, facts.adminApi)?.address),
     kubernetes: place ?? (usesKubernetes === true ? { namespace, context, statefulSet: null } : undefined),
-    serving,
+    serving: serving ?? answeringAddress(report, snapshot),
     isUnnamed: 'from' in flags || (settings.origins?.addresses === 'default' && settings.adminUrl == null),
     isImplied: usesKubernetes === true && (namespace ?? context) === null,
     versions: (report as Clustered).cluster?.versions ?? [],
@@ -113,9 +114,10 @@ export const completeSteps = (actions: readonly Action[], to: Destination): read
   actions.flatMap((action) => {
     const given = commandOf(action)
     const text = withoutOtherCaveats(action.text, to.versions ?? [])
-    if (given === undefined) return text === '' ? [] : { ...action, text }
+    const { dangerous: _decided, ...shown }: MarkedAction = action
+    if (given === undefined) return text === '' ? [] : { ...shown, text }
     const command = completeCommand(given, to)
-    return command === null ? [] : { ...action, text, command }
+    return command === null ? [] : { ...shown, text, command }
   })
 
 /**
@@ -142,6 +144,7 @@ export const completeCommand = (given: Command | string, to: Destination): strin
 /** Only a command that may ask for a confirmation needs a terminal. */
 const stdinOf = ({ program, args, inputFile }: Command): Stdin => {
   if (inputFile !== undefined || program === 'xargs') return 'pipe'
+  if (program === 'sh') return 'none'
   return program === 'restate' && (args.includes('-y') || args.includes('--yes')) ? 'none' : 'terminal'
 }
 
@@ -149,7 +152,7 @@ const usesRestate = ({ program, args }: Command): boolean =>
   program === 'restate' || (program === 'xargs' && args.includes('restate'))
 
 const usesRestatectl = ({ program, args }: Command): boolean =>
-  program === 'restatectl' || (program === 'xargs' && args.includes('restatectl'))
+  program === 'restatectl' || (['xargs', 'sh'].includes(program) && args.includes('restatectl'))
 
 const variablesFor = ({ adminUrl, kubernetes, tokenVariables }: Destination): readonly string[] =>
   adminUrl && !kubernetes ? [...(tokenVariables?.() ?? []), `RESTATE_ADMIN_URL=${shellWord(adminUrl)}`] : []
@@ -159,7 +162,7 @@ const stagesOf = ({ input, ...last }: Command): readonly Command[] => [
   last,
 ]
 
-/** Each part of a pipeline must reach the cluster, also one that `xargs` starts. */
+/** Each part of a pipeline must reach the cluster, also one that `xargs` or `sh` starts. */
 const completeStage = (given: Command | string, to: Destination, stdin: Stdin): string | null => {
   const command = typeof given === 'string' ? wordsOf(given) : given
   const existing = command.program === 'restatectl' ? restatectlCommand(command, to.versions ?? []) : command
@@ -206,13 +209,18 @@ interface Clustered {
   }
   readonly cluster?: {
     readonly versions?: readonly string[]
-    readonly nodes?: readonly { readonly id?: string; readonly address: string; readonly state?: NodeState }[]
+    readonly nodes?: readonly {
+      readonly id?: string
+      readonly address: string
+      readonly state?: NodeState
+      readonly error?: ErrorRecord | null
+    }[]
   }
   readonly findings?: readonly { readonly targets?: readonly Target[] }[]
 }
 
 /**
- * A serving node, because the one that the user gave may be down. Of these, one with the fewest findings: the advice may be to restart the
+ * A serving node that has answered, because the one that the user gave may be down. Of these, one with the fewest findings: the advice may be to restart the
  * others.
  */
 const servingAddress = ({ cluster, findings = [] }: Clustered): string | undefined => {
@@ -221,9 +229,15 @@ const servingAddress = ({ cluster, findings = [] }: Clustered): string | undefin
   )
   const findingsOf = (node: string | undefined): number => affected.filter((id) => id === node).length
   const [first] = (cluster?.nodes ?? [])
-    .filter(({ state }) => state === 'serving')
+    .filter(({ state, error }) => state === 'serving' && error == null)
     .toSorted((a, b) => findingsOf(a.id) - findingsOf(b.id))
   return first?.address
+}
+
+/** restatectl tries each address that it gets, but `kubectl exec` needs one pod. */
+const answeringAddress = ({ cluster }: Clustered, snapshot: Snapshot | undefined): string | undefined => {
+  if (snapshot === undefined) return cluster?.nodes?.find(({ error }) => error === null)?.address
+  return snapshot.nodes.find(({ key }) => valueOf(snapshot, facts.ident, key) !== undefined)?.address
 }
 
 /** Data from the cluster is left as it is. */

@@ -23,7 +23,7 @@ import { withDefaultTimeouts } from '../connect/default-timeouts.ts'
 import { prepare } from '../check/prepare.ts'
 import { showWait } from '../output/wait-progress.ts'
 import { withLocalNode } from '../connect/with-nodes.ts'
-import { examineMetadata } from '../check/examine-metadata.ts'
+import { examineRestarts } from '../check/examine-restarts.ts'
 
 /** A wait takes longer than a check, but each snapshot should be recent, so a node that hangs must not delay it for long. */
 const waitDefaults = { timeoutMs: 300_000, rpcTimeoutMs: 3_000 } as const
@@ -92,7 +92,7 @@ Exit codes: 0 all conditions are met, 4 timed out, or waiting cannot help until 
       holdMs,
       signal: run.signal,
       clock: systemClock,
-      examine: examineMetadata,
+      examine: (snapshot) => examineRestarts(snapshot, loaded, settings),
       onSnapshot: (progress) => shown.show(progress),
     })
     const report: WaitReport = {

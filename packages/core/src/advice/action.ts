@@ -28,10 +28,12 @@ export interface ActionDraft {
    * only for a confirmed finding, while no node has just started and the replicas agree about the data.
    */
   readonly dangerous?: boolean
+  /** The metadata key that the command writes. A report has at most one such step for a key. */
+  readonly writes?: string
 }
 
-/** `inspect`: check the disk, the volumes or the limits. `configure`: change a setting, and restart. */
-export const serverTasks = ['start', 'inspect', 'read-log', 'restart', 'configure'] as const
+/** `inspect`: check the disk, the volumes or the limits. `configure`: change a setting, and restart. `stop`: anything else that ends the process. */
+export const serverTasks = ['start', 'inspect', 'read-log', 'restart', 'configure', 'stop'] as const
 
 /** Something to do with the server of a node, for which the command depends on where it runs. */
 export type ServerTask = (typeof serverTasks)[number]
@@ -45,18 +47,21 @@ export const draftOf = (step: ActionText): ActionDraft => (typeof step === 'stri
 /** Reports and files have only the text of a command, so its data is kept in a property that is not enumerable. */
 const data = Symbol.for('restate-preflight.command')
 
+/** A step that a check can still pass on as a part of its fix. Printed reports do not have the mark. */
+export type MarkedAction = Action & Pick<ActionDraft, 'dangerous'>
+
 /** A step with its command printed. `commandOf` returns the data of the command. */
-export const toAction = (step: ActionText): Action => {
+export const toAction = (step: ActionText): MarkedAction => {
   if (typeof step === 'string') return { text: step }
-  const words = { text: step.text, ...(step.optional === true && { optional: true }) }
+  const words = {
+    text: step.text,
+    ...(step.optional === true && { optional: true }),
+    ...(step.dangerous === true && { dangerous: true }),
+  }
   const command = commandOf(step)
   if (command === undefined) return words
   if (typeof command === 'string') return { ...words, command }
-  // Reports do not have these properties, but a check can pass the step on as a part of its fix.
-  return Object.defineProperties(
-    { ...words, command: commandText(command) },
-    { [data]: { value: command }, ...(step.dangerous === true && { dangerous: { value: true } }) },
-  )
+  return Object.defineProperty({ ...words, command: commandText(command) }, data, { value: command })
 }
 
 /** The command of a step: as data, or as a string if it was written as one or read from a file. */

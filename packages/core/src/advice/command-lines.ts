@@ -21,11 +21,11 @@ export const commandLines = (command: string, room = maxLength): readonly string
 const word = /(?:'[^']*'|"(?:\$\([^"()`\\#]*\)|\$\w|[^"$`\\])*"|\\.|[^\s'"\\`#$])+(?: |$)/gy
 
 const stageLines = (words: readonly string[], width: number): readonly string[] => {
-  // A flag stays with its value, a redirection with its file, and a pipe with the word before it.
+  // A flag stays with its value, a redirection with its file, a shell with its script, and a pipe with the word before it.
   const parts = runsOf(
     words,
     (before, next) =>
-      next !== '| ' && !/^[<>] $/.test(before) && (!/^--?\w/.test(before) || next.startsWith('-')),
+      next !== '| ' && !/^(?:[<>]|sh) $/.test(before) && (!/^--?\w/.test(before) || next.startsWith('-')),
   )
   return filled(
     parts.map((part) => part.map((one) => withBreaks(one, words.includes('sql '), width)).join('')),

@@ -43,6 +43,8 @@ export interface ServerStep {
   readonly tasks: readonly ServerTask[] | undefined
   /** Node keys; undefined if the operator has to choose the nodes. */
   readonly nodes: readonly string[] | undefined
+  /** The metadata key that it writes. */
+  readonly writes?: string | undefined
 }
 
 /** The steps with the `kubectl` commands for their tasks. Without pods, they stay as they are. */
@@ -91,6 +93,7 @@ const stepForTask = (task: ServerTask, pods: readonly PodView[]): Action | undef
   const reachable = existing.filter(({ status }) => status !== 'NodeLost')
   switch (task) {
     case 'start':
+    case 'stop':
       return undefined
     case 'inspect':
       return stepFor(existing, 'To see the volumes, limits and events of the pod', (name) =>

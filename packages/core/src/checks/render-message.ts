@@ -23,6 +23,17 @@ const maxValues = 10
 /** Further sentences of the same kind are counted, not listed. */
 const maxSentences = 3
 
+/** The texts and steps of findings outside of a report of checks. */
+export const renderMessage = (
+  message: Message,
+  findings: readonly Data[],
+  nameOf: NameOf,
+  pods: readonly PodView[] = [],
+): FindingText => {
+  const { steps, ...texts } = fillMessage(message, findings, nameOf)
+  return { ...texts, actions: stepsInPods(steps, pods) }
+}
+
 /**
  * The texts for one or several findings of a message. In sentences, a value that is a node ID gets the name of the node, and times are
  * easy to read. In commands, nodes only have their ID.
@@ -30,13 +41,11 @@ const maxSentences = 3
  * The summary and the details are repeated if findings differ in more than one value, so that related values stay together. The impact and
  * the steps apply to all findings. Findings that were reported as texts keep their sentences.
  */
-export const renderMessage = (
+export const fillMessage = (
   { summary, details = '', impact = '', fix = [] }: Message,
   findings: readonly Data[],
   nameOf: NameOf,
-  pods: readonly PodView[] = [],
-  revise: (steps: readonly ServerStep[]) => readonly ServerStep[] = (steps) => steps,
-): FindingText => {
+): Omit<FindingText, 'actions'> & { readonly steps: readonly ServerStep[] } => {
   const byNode = inOrderOfNodes(findings, nameOf)
   const all = byNode ?? findings
   const order: Order = (texts) =>
@@ -65,13 +74,14 @@ export const renderMessage = (
   const steps = fix.map(draftOf).map((step) => ({
     action: renderStep(step),
     tasks: step.tasks,
+    writes: step.writes,
     nodes: step.on === undefined ? undefined : (values(placeholdersIn(step.on)[0] ?? '') ?? [step.on]),
   }))
   return {
     summary: renderEach(summary),
     details: renderEach(details),
     impact: isText ? renderEach(impact) : render(impact, values),
-    actions: stepsInPods(revise(steps), pods),
+    steps,
   }
 }
 

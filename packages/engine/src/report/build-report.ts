@@ -57,7 +57,7 @@ import {
 } from './report.ts'
 import { withClues } from './unusual/with-clues.ts'
 import { withGrades } from './plugin-grades.ts'
-import { withRestartWarning } from './safe-restarts.ts'
+import { insteadOfRestart, type RestartBan, withRestartWarning } from './restart-ban.ts'
 import { withPods } from './pods.ts'
 
 /** The input of a report. */
@@ -106,14 +106,16 @@ export const buildStatus = (
  */
 export const buildReport = (input: ReportInput): Report => {
   const { snapshot, lifecycle, policy, reads = [snapshot] } = input
-  const advise = adviceIn(snapshot, lifecycle)
   const judged = input.checks.toSorted((a, b) => compareText(a.check.id, b.check.id))
   const pods = podsIn(snapshot)
-  const { graded } = findingsOf(judged, snapshot, holdingIn(input.waivers?.waivers ?? [], snapshot))
+  const waivers = holdingIn(input.waivers?.waivers ?? [], snapshot)
+  const { graded, ban } = findingsOf(judged, snapshot, waivers, (found) =>
+    withClues(found, { snapshot, reads, lifecycle }),
+  )
+  const advise = adviceIn(snapshot, lifecycle, ban)
   const ofNodes = new Set(judged.flatMap(({ check }) => (check.per === 'node' ? check.id : [])))
   const findings = graded
-    .map(({ finding }) => withClues(finding, { snapshot, reads, lifecycle }))
-    .map((finding) => (ofNodes.has(finding.check) ? withPods(finding, pods) : finding))
+    .map(({ finding }) => (ofNodes.has(finding.check) ? withPods(finding, pods) : finding))
     .sort(compareFindings)
   const explain = explanations(findings, judged, snapshot)
   const checks = judged.map((check) => checkReport(check, findings, { explain, advise }))
@@ -147,7 +149,7 @@ export const buildReport = (input: ReportInput): Report => {
     },
     scope: scopeOf(examined),
     evidence: partitions,
-    cluster: withRestartWarning(seen, findings, judged, examined),
+    cluster: withRestartWarning(seen, ban, examined),
     verdict,
     grade: { ...gradeMarkOf(graded), wouldBe: null },
     coverage,
@@ -318,6 +320,7 @@ const errorsOf = (snapshot: Snapshot, judged: readonly JudgedCheck[]): readonly 
 export const adviceIn = (
   snapshot: Pick<Snapshot, 'nodes'>,
   lifecycle: Pick<Lifecycle, 'state' | 'nodes'>,
+  ban: RestartBan | null = null,
 ): ((error: ErrorRecord) => ErrorRecord) => {
   const keys = new Map(
     snapshot.nodes.flatMap(({ key, address }) => [[address, key] as const, [key, key] as const]),
@@ -328,6 +331,9 @@ export const adviceIn = (
   return (error) => {
     const key = error.target === null ? undefined : keys.get(error.target)
     const node = key === undefined ? undefined : lifecycle.nodes.get(key)?.state
+    // The usual steps for a node that fails include its restart.
+    if (ban !== null && !ban.mayPass && node !== undefined)
+      return { ...error, actions: [insteadOfRestart(ban)] }
     return { ...error, actions: actionsFor(error, { cluster: lifecycle.state, node, allAnswer }) }
   }
 }

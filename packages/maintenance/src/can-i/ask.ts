@@ -10,6 +10,7 @@ import {
   type DriveInput,
   everyRunReads,
   fullRequest,
+  guardsAmong,
   type KnownMember,
   type Moment,
   type Next,
@@ -21,7 +22,7 @@ import {
   withMemberReads,
 } from '@restate-preflight/engine/parts'
 import { judgeNodeStep } from './custom-checks.ts'
-import { type ClusterReading, guarding, guardsAmong } from './danger.ts'
+import { type ClusterReading, guarding } from './danger.ts'
 import type { Judged, Question } from './question.ts'
 import { applyRules, type Ruling } from './rules.ts'
 import { type NodeSituation, situationOf } from './situation.ts'

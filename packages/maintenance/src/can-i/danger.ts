@@ -1,22 +1,14 @@
-import {
-  type Check,
-  type Finding,
-  type Lifecycle,
-  type Message,
-  preflight,
-  type Snapshot,
-  type Target,
-} from '@restate-preflight/core'
+import { type Check, type Lifecycle, preflight, type Snapshot, type Target } from '@restate-preflight/core'
 import { isSilent } from '@restate-preflight/core/helpers'
 import { cautionFor, lifecycleOf, neededFacts, toAction } from '@restate-preflight/core/host'
 import type { JudgedCheck, PlannedCheck } from '@restate-preflight/engine'
 import {
   checksFor,
-  compareFindings,
   confirming,
   done,
   type Done,
   findingsOf,
+  guardsAmong,
   type JudgedPlan,
   judgeSnapshot,
   type Moment,
@@ -25,12 +17,6 @@ import {
   type Timeline,
 } from '@restate-preflight/engine/parts'
 import { type Judged, noDetails } from './question.ts'
-
-/** The checks that can find a reason to keep all nodes running. */
-export const guardsAmong = (planned: readonly PlannedCheck[]): readonly PlannedCheck[] =>
-  planned.filter(({ check }) =>
-    Object.values<Message>(check.messages).some(({ keepNodesRunning }) => keepNodesRunning),
-  )
 
 /** A snapshot with the state of the cluster, and the results of the checks that can forbid stopping any node. */
 export interface ClusterReading {
@@ -55,10 +41,8 @@ export const guarding = (
   const lifecycle = lifecycleOf(snapshot)
   const guards = checksFor(guardsAmong(checks), snapshot)
   const judged = judgeSnapshot(guards, snapshot, lifecycle).map(withDangersOnly)
-  const next = confirming({ mode: 'findings', failOn: 'low', mayBeExcused: () => false, judged })(
-    timeline,
-    now,
-  )
+  const policy = { mode: 'findings', failOn: 'low', showsOnlyWorst: true, mayBeExcused: () => false } as const
+  const next = confirming({ ...policy, judged })(timeline, now)
   if (next.kind === 'read') return next
   const danger = dangerIn(next.result.checks, snapshot)
   const doubt = doubtIn(next.result.checks, { snapshot, lifecycle })
@@ -66,20 +50,12 @@ export const guarding = (
 }
 
 const dangerIn = (checks: readonly JudgedCheck[], snapshot: Snapshot): Judged | null => {
-  const found = findingsOf(checks, snapshot)
-    .graded.map(({ finding }) => finding)
-    .filter(({ keepNodesRunning }) => keepNodesRunning)
-    .toSorted((a, b) => Number(isUncertain(a)) - Number(isUncertain(b)) || compareFindings(a, b))
-  const worst = found.find(({ causedBy }) => causedBy === null) ?? found[0]
-  if (worst === undefined) return null
-  const { summary, actions, targets } = worst
-  const consequences = [
-    ...new Set(
-      [worst, ...found.filter(({ causedBy }) => causedBy === null)].map(({ check }) => `check:${check}`),
-    ),
-  ]
-  const caution = cautionFor(snapshot, worst)
-  if (caution !== null)
+  const { ban } = findingsOf(checks, snapshot)
+  if (ban === null) return null
+  const { summary, actions, targets } = ban.finding
+  const consequences = ban.checks.map((check) => `check:${check}`)
+  const caution = cautionFor(snapshot, ban.finding)
+  if (caution !== null && caution.kind !== 'snapshots-ahead')
     return {
       ...noDetails,
       answer: 'not-now',
@@ -135,9 +111,6 @@ const unreadBy = (check: Check, { facts }: Snapshot): readonly Target[] =>
       status === 'unavailable' ? [{ kind: per, id: subject }] : [],
     ),
   )
-
-/** Another finding was certain before this one could be. It often is the cause, and has better advice. */
-const isUncertain = ({ confirmation }: Finding): boolean => confirmation === 'unconfirmed'
 
 const withDangersOnly = ({ judgements, ...judged }: JudgedPlan): JudgedPlan => ({
   ...judged,

@@ -44,6 +44,7 @@ export const proxyToServices = ({ snapshot, registered, nameOf }: ClueSearch): r
       steps: [
         {
           text: `If the proxy does not reach the service, add the host of the service to NO_PROXY on ${names}, which needs a restart. To show the proxy and its exceptions:`,
+          tasks: ['stop'],
           command: restatectl('sql', "select plain_node_id, key, value from config where key like '%-proxy'"),
         },
       ],

@@ -29,6 +29,7 @@ export const sharedAddresses = ({ snapshot, registered, nodes, nameOf }: ClueSea
           {
             text: `If ${holder.name} is the same machine under a new name, restore the name: set \`node-name\` (RESTATE_NODE_NAME) to ${name}. The default is the host name, and the data is in the folder with the old name. Before you restart it, check that the cluster can do without ${holder.name}:`,
             command: preflight('can-i', 'stop', nodeKey(holder.id)),
+            tasks: ['stop'],
           },
         ],
       },

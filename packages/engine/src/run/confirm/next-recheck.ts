@@ -19,6 +19,8 @@ import {
 export interface ConfirmPolicy {
   readonly mode: ConfirmMode
   readonly failOn: FailOn
+  /** Whether only the worst finding is shown, so that the others may stay unconfirmed. */
+  readonly showsOnlyWorst?: boolean
   /** Whether a finding may be waived later, so that it cannot decide the gate. */
   readonly mayBeExcused: (check: Check, draft: FindingDraft) => boolean
 }
@@ -48,7 +50,8 @@ const recheckForLeaders = (confirming: Confirming, { mode }: ConfirmPolicy): num
 const recheckForFindings = (confirming: Confirming, policy: ConfirmPolicy): number | null => {
   if (policy.mode === 'off') return null
   const isDecided = failingIn(confirming, policy).some(({ state }) => state !== 'pending')
-  if (policy.mode === 'findings' && isDecided && !isDangerOpen(confirming)) return null
+  const isOpen = isDangerOpen(confirming) || (policy.showsOnlyWorst !== true && mayDangerPass(confirming))
+  if (policy.mode === 'findings' && isDecided && !isOpen) return null
   return timesLeft(confirming).find((afterMs) => dueAt(confirming, afterMs).length > 0) ?? null
 }
 
@@ -65,6 +68,12 @@ const isDangerOpen = (confirming: Confirming): boolean => {
     )
   )
 }
+
+/** Caches lag for seconds after each write, and only time shows whether the nodes refuse the value. */
+const mayDangerPass = (confirming: Confirming): boolean =>
+  pendingIn(confirming).some(
+    ({ draft, planned }) => draft.texts.keepNodesRunning && planned.check.transitional,
+  )
 
 /** When to re-check once although the gate has failed; null after another re-check, or if a silent node would make it slow. */
 const quickRecheck = (confirming: Confirming, { mode }: ConfirmPolicy): number | null => {

@@ -18,10 +18,13 @@ export const logStorageIntact = defineCheck({
       impact:
         'The affected logs have one copy fewer, and restate-server on {node} exits whenever it starts. If another copy fails, records are lost.',
       fix: [
-        'If {address} {address|is|are} not where {node} used to run, another machine has taken {node|its name|their names}, and the original data may be intact. First stop that copy, and give it its own `node-name` and `force-node-id`.',
+        {
+          text: 'If {address} {address|is|are} not where {node} used to run, another machine has taken {node|its name|their names}, and the original data may be intact. First stop that copy, and give it its own `node-name` and `force-node-id`.',
+          tasks: ['stop'],
+        },
         {
           text: 'Stop restate-server on {node}, and mount the original data {node|directory|directories}. Do not use a backup, because it lacks the latest records.',
-          tasks: ['inspect'],
+          tasks: ['stop', 'inspect'],
           on: '{node}',
         },
         {

@@ -50,7 +50,10 @@ export const metadataQuorum = defineCheck({
       impact:
         'The metadata store has no quorum, so {nodes} cannot join the cluster and cannot register new addresses. The cluster does not start.',
       fix: [
-        'Restart at least {majority} members with their old addresses, or forward the old addresses to the new ones. Once the nodes have joined, they register their new addresses.',
+        {
+          text: 'Restart at least {majority} members with their old addresses, or forward the old addresses to the new ones. Once the nodes have joined, they register their new addresses.',
+          tasks: ['stop'],
+        },
         {
           text: 'Then set `advertised-address` (RESTATE_ADVERTISED_ADDRESS) to DNS names that stay the same after a restart.',
           tasks: ['configure'],

@@ -78,7 +78,7 @@ export const nodeAlive = defineCheck({
       fix: [
         {
           text: 'If {node} started with an empty data directory, {node|it|they} may have created a new cluster. Stop {node|it|them}, mount the original data directory, set `auto-provision = false`, and start {node|it|them}.',
-          tasks: ['inspect'],
+          tasks: ['stop', 'inspect'],
           on: '{node}',
         },
         {
@@ -133,7 +133,7 @@ export const nodeAlive = defineCheck({
           text: 'Compare the registered {node|address|addresses} of {node} with the {node|one that it listens|ones that they listen} on, and check the network to {node|it|them}:',
           command: restatectl('nodes', 'list'),
         },
-        'If a newer process of the same node is running, stop the old one.',
+        { text: 'If a newer process of the same node is running, stop the old one.', tasks: ['stop'] },
       ],
     },
     isolated: {

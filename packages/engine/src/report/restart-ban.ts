@@ -1,0 +1,65 @@
+import { type Action, type Finding, type Message, preflight } from '@restate-preflight/core'
+import { toAction } from '@restate-preflight/core/host'
+import type { PlannedCheck } from '../select/plan.ts'
+import type { JudgedCheck } from './judged-check.ts'
+import type { ClusterReport } from './report.ts'
+import type { Examinations } from './scope/scope.ts'
+
+/** Why no node may stop. Reports, `status`, `wait`, `can-i`, `plan` and the guard all use it. */
+export interface RestartBan {
+  /** The finding to solve first. */
+  readonly finding: Finding
+  /** The IDs of all checks that forbid restarts for a reason of their own. */
+  readonly checks: readonly string[]
+  /** Whether it may be a cache that lags for seconds after a write, which a single read cannot tell from damage. */
+  readonly mayPass: boolean
+}
+
+/** The checks that can find a reason to keep all nodes running. */
+export const guardsAmong = (planned: readonly PlannedCheck[]): readonly PlannedCheck[] =>
+  planned.filter(({ check }) =>
+    Object.values<Message>(check.messages).some(({ keepNodesRunning }) => keepNodesRunning),
+  )
+
+/** The ban among sorted findings; null if nodes may restart. A waiver lets a run pass, but does not make a restart safe, so it lifts no ban. */
+export const findRestartBan = (
+  findings: readonly Finding[],
+  judged: readonly JudgedCheck[],
+): RestartBan | null => {
+  const dangers = findings.filter(({ keepNodesRunning }) => keepNodesRunning)
+  const causes = dangers.filter(({ causedBy }) => causedBy === null)
+  const finding = causes[0] ?? dangers[0]
+  if (finding === undefined) return null
+  const transitional = new Set(judged.filter(({ check }) => check.transitional).map(({ check }) => check.id))
+  return {
+    finding,
+    checks: [...new Set([finding, ...causes].map(({ check }) => check))],
+    mayPass: dangers.every(
+      ({ check, confirmation }) => confirmation === 'unconfirmed' && transitional.has(check),
+    ),
+  }
+}
+
+/** What takes the place of steps that could stop a node. */
+export const insteadOfRestart = ({ finding }: RestartBan): Action => ({
+  text: `Keep all nodes running, and solve the finding of ${finding.check} first. Then check again for the remaining steps.`,
+})
+
+/** The first lines and the next steps of a report under a ban. The usual steps of a state can include a restart. */
+export const withRestartWarning = (
+  cluster: ClusterReport,
+  ban: RestartBan | null,
+  { calls }: Examinations,
+): ClusterReport => {
+  if (ban === null || ban.mayPass) return cluster
+  const { impact, lifecycle } = cluster
+  const warning = `Do not restart any node (${ban.finding.check}).`
+  // Without an outage, the usual text says that a node may be lost.
+  const effect = impact.problem === null ? (calls.summary ?? '') : impact.effect
+  const repair = toAction({ text: 'Keep all nodes running. For the repair:', command: preflight('check') })
+  return {
+    ...cluster,
+    impact: { ...impact, effect: `${warning} ${effect}`.trim(), warning },
+    lifecycle: { ...lifecycle, nextSteps: [repair] },
+  }
+}
