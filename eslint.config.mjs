@@ -2,6 +2,7 @@ import nx from '@nx/eslint-plugin'
 import { defineConfig, globalIgnores } from 'eslint/config'
 import tseslint from 'typescript-eslint'
 import { noLazyCycle } from './tools/no-lazy-cycle.mjs'
+import { onePlaceForWrites } from './tools/one-place-for-writes.mjs'
 
 const tests = [
   '**/*.test.ts',
@@ -237,6 +238,12 @@ export default defineConfig(
         },
       ],
     },
+  },
+  {
+    files: ['{packages,plugins}/*/src/**/*.ts'],
+    ignores: [...tests, 'packages/local-cluster/**', 'plugins/consistency/src/repairs.ts'],
+    plugins: { advice: { rules: { 'one-place-for-writes': onePlaceForWrites } } },
+    rules: { 'advice/one-place-for-writes': 'error' },
   },
   below('run'),
   below('report', 'run'),

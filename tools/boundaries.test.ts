@@ -138,3 +138,14 @@ describe('pure packages', { timeout: 60_000 }, () => {
     expect(await rulesBroken(pluginTest, 'export const at = new Date()\n')).toEqual([])
   })
 })
+
+it.each([
+  [`restatectl('metadata', 'patch', '--key', key)`, true],
+  [`['restatectl', 'metadata', 'put']`, true],
+  ['`restatectl metadata put --key ${key}`', true],
+  [`restatectl('metadata', 'get', '--key', key)`, false],
+])('only one module may write metadata: %s', async (code, isWrite) => {
+  const broken = (file: string) => rulesBroken(file, `export const command = ${code}\n`)
+  expect((await broken(plugin)).includes('advice/one-place-for-writes')).toBe(isWrite)
+  expect(await broken('plugins/consistency/src/repairs.ts')).toEqual([])
+})

@@ -182,7 +182,17 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
       'consistency/generation-current register-behind',
       'consistency/leader-matches-epoch epoch-unknown-to-store',
       'consistency/metadata-not-edited edited',
+      'consistency/metadata-not-edited went-back',
       'consistency/versions-never-fall version-fell',
+      'consistency/versions-never-fall went-back',
+    ],
+  },
+  {
+    reason: 'The advice is followed on real servers in `restore.e2e.test.ts`, which records no times',
+    findings: [
+      'consistency/cache-matches-store not-fetched-yet',
+      'health/snapshots-taken ahead-of-log',
+      'health/trimmed-logs-have-snapshots snapshot-not-known',
     ],
   },
   {

@@ -199,13 +199,20 @@ describe.skipIf(lacksServer('1.6.2'))('the consistency checks on a real cluster'
       ],
     })
     expect(await epoch()).toContain('freeze')
+    const restoreFeatures = async () => {
+      const report = await check(address, { args: ['consistency/features-kept', ...healthy()] })
+      const value = /it had (.*?)\./
+        .exec(findingOf(report, 'consistency/features-kept').details)?.[1]
+        ?.split(/, | and /)
+      await cluster.patchMetadata('nodes_config', JSON.stringify([{ op: 'add', path: '/features', value }]))
+    }
     await solve(cluster, {
       args: ['consistency/features-kept', ...healthy()],
       faults: [
         {
           fault: 'An old server joined the cluster, and wrote nodes_config',
           finds: ['consistency/features-kept features-lost'],
-          byHand: {},
+          byHand: { after: restoreFeatures },
         },
       ],
     })

@@ -115,6 +115,7 @@ describe('the advice of a finding solves it', () => {
           fault: 'num_partitions was edited by hand',
           finds: ['consistency/partition-count-matches count-differs'],
           provoke: () => patch('partition_table', '/num_partitions', '25'),
+          byHand: { after: () => patch('partition_table', '/num_partitions', '24') },
         },
         {
           fault: 'A new node has wrong metadata addresses',
@@ -203,6 +204,9 @@ describe('the advice of a finding solves it', () => {
           fault: 'The range of a partition was inverted by hand',
           finds: ['consistency/key-space-covered-once inverted-range'],
           provoke: () => patch('partition_table', '/partitions/1/1/key_range/end', '5'),
+          byHand: {
+            after: () => patch('partition_table', '/partitions/1/1/key_range/end', '1537228672809129301'),
+          },
         },
         {
           fault: 'A node hangs',
@@ -237,11 +241,17 @@ describe('the advice of a finding solves it', () => {
           fault: 'The range of a partition was shortened by hand',
           finds: ['consistency/key-space-covered-once gap'],
           provoke: () => patch('partition_table', '/partitions/1/1/key_range/end', '1000000000000000000'),
+          byHand: {
+            after: () => patch('partition_table', '/partitions/1/1/key_range/end', '1537228672809129301'),
+          },
         },
         {
           fault: 'A node name was mapped to another node by hand',
           finds: ['consistency/names-lead-to-nodes lookup-differs'],
           provoke: async () => patch('nodes_config', '/name_lookup/n1', (await idOf('n2')).slice(1)),
+          byHand: {
+            after: async () => patch('nodes_config', '/name_lookup/n1', (await idOf('n1')).slice(1)),
+          },
         },
         {
           fault: 'A worker drains while the placement of a partition is frozen',
@@ -352,6 +362,9 @@ describe('the advice of a finding solves it', () => {
             'consistency/cache-matches-store value-refused',
           ],
           provoke: () => patch('partition_table', '/partitions/1/1/key_range/end', '2000000000000000000'),
+          byHand: {
+            after: () => patch('partition_table', '/partitions/1/1/key_range/end', '1537228672809129301'),
+          },
         },
       ],
     },

@@ -46,6 +46,12 @@ export const wasEdited = (key: string): Cause => ({
   target: { kind: 'metadata-key', id: key },
 })
 
+/** The key has a lower version than in an earlier run. */
+export const versionFell = (key: string): Cause => ({
+  check: 'consistency/versions-never-fall',
+  target: { kind: 'metadata-key', id: key },
+})
+
 /** The node runs with a later generation than nodes_config has. */
 export const registerIsBehind = (node: string): Cause => ({
   check: 'consistency/generation-current',

@@ -1,9 +1,10 @@
 /**
- * Steps that repair the metadata store. Each write names the version that it replaces, so it fails if the key has changed since the check.
+ * The only place that builds commands which write to the metadata store. Each names the version that it replaces, so it fails if the key has
+ * changed since the check. Each use needs a running process or a log server as the witness of its value, and a case in `proof metadata`.
  * @packageDocumentation
  */
 
-import { type ActionText, type NodeEntry, preflight, restatectl } from '@restate-preflight/core'
+import { type ActionText, type Command, type NodeEntry, preflight, restatectl } from '@restate-preflight/core'
 import { type cachedKeys, cachedVersion } from '@restate-preflight/core/helpers'
 import type { Ident } from '@restate-preflight/core/model'
 
@@ -15,6 +16,10 @@ export const checkAgain = {
   text: 'Check again before any node restarts, also after a version mismatch. A repair can uncover further damage.',
   dangerous: true,
 } as const
+
+/** For damage without a tested repair. The page of the check explains how to correct it. */
+export const correctByHand = (check: string) =>
+  ({ text: 'To learn how to correct the value:', command: preflight('explain', check) }) as const
 
 /** One step of a JSON patch (RFC 6902). */
 export interface PatchOperation {
@@ -47,31 +52,16 @@ export const patchStep = (
     text: `${text} The command applies the change immediately, even with --dry-run:`,
     command: restatectl('metadata', 'patch', '--key', key, '--version', String(version), '--patch', json),
     dangerous: true,
+    writes: key,
   }
 }
 
-/** restatectl cannot choose a version: each write adds 1. An empty patch changes nothing else. */
+/** Gives a key a higher version, and changes nothing else. */
 export const raiseVersion = (key: string, from: number, to: number): ActionText => ({
   text: `Raise the version of ${key} to ${to}:`,
-  command: {
-    input: { program: 'seq', args: [String(from), String(to - 1)] },
-    program: 'xargs',
-    args: [
-      '-I',
-      'VERSION',
-      'restatectl',
-      'metadata',
-      'patch',
-      '--key',
-      key,
-      '--version',
-      'VERSION',
-      '--patch',
-      '[]',
-    ],
-    outputFile: '/dev/null',
-  },
+  command: script(emptyPatches(key, from, to)),
   dangerous: true,
+  writes: key,
 })
 
 /** The version of a key in the memory of all nodes; null if they differ, or if one of them did not answer. */
@@ -89,33 +79,33 @@ export const agreedVersion = (
 }
 
 /** Copies a key from the memory of the nodes to the store. Nodes cannot write it until the store has their version. 0 is a missing key. */
-export const writeBack = (key: CachedKey, cached: number, stored: number): readonly ActionText[] => {
-  const file = `${key}.v${cached}.json`
-  const hasSecrets = key === 'schema_registry'
-  return [
-    {
-      text: `Save ${key} from the memory of the nodes${hasSecrets ? '. The file can contain secrets, so delete it afterwards' : ''}:`,
-      command: preflight(
-        'metadata',
-        'get',
-        key,
-        '--at',
-        'cached',
-        '-o',
-        `restatectl=${file}`,
-        ...(hasSecrets ? ['--no-redact'] : []),
-      ),
-    },
-    {
-      text: `Write ${key} back:`,
-      command: {
-        // In Kubernetes, restatectl runs in a pod, which does not have the file. It prints the whole value.
-        ...restatectl('metadata', 'put', '--key', key, '--version', String(stored), '-'),
-        inputFile: file,
-        outputFile: '/dev/null',
-      },
-      dangerous: true,
-    },
-    ...(stored + 1 < cached ? [raiseVersion(key, stored + 1, cached)] : []),
-  ]
+export const writeBack = (key: CachedKey, cached: number, stored: number): ActionText => {
+  const secrets = key === 'schema_registry' ? ['--no-redact'] : []
+  // If this fails, it prints nothing, and restatectl refuses an empty document.
+  const input = preflight('metadata', 'get', key, '--at', 'cached', '-o', 'restatectl', ...secrets)
+  const put = ['metadata', 'put', '--key', key, '--version', String(stored), '-']
+  const write =
+    stored + 1 < cached
+      ? script(`restatectl ${put.join(' ')} "$@"`, emptyPatches(key, stored + 1, cached))
+      : restatectl(...put)
+  return {
+    text: `Write ${key} back from the memory of the nodes:`,
+    command: { ...write, input, outputFile: '/dev/null' },
+    dangerous: true,
+    writes: key,
+  }
 }
+
+/** restatectl cannot choose a version: each write adds 1. */
+const emptyPatches = (key: string, from: number, to: number): string =>
+  `for v in $(seq ${from} ${to - 1}); do restatectl metadata patch --key ${key} --version $v --patch "[]" "$@"; done`
+
+/**
+ * Stops at the first failure, which `xargs` would not. After a failed write, a higher version would hide the damage. Reports append the
+ * flags of restatectl, which the lines get as `"$@"`. The output is dropped, because restatectl prints the whole value with its secrets.
+ */
+const script = (...lines: readonly string[]): Command => ({
+  program: 'sh',
+  args: ['-ec', lines.join('; '), 'restatectl'],
+  outputFile: '/dev/null',
+})

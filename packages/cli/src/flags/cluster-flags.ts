@@ -1,17 +1,18 @@
 import { parseArgs, type ParseArgsOptionDescriptor } from 'node:util'
 import { type SettingFlags, type SettingRow, settingRows, type Settings } from '@restate-preflight/config'
 import { withoutCredentials } from '@restate-preflight/core/host'
-import { configFlags, connectionFlags } from './flags.ts'
+import { acceptanceFlags, configFlags, connectionFlags } from './flags.ts'
 
 /** The flags with which a user selects a cluster. */
 export type ClusterFlags = SettingFlags<{ readonly repeatInAdvice: string }> & {
   readonly config?: string | undefined
   readonly environment?: string | undefined
+  readonly waivers?: string | undefined
 }
 
 type FlagName = keyof ClusterFlags
 
-const definitions = { ...configFlags, ...connectionFlags }
+const definitions = { ...configFlags, ...connectionFlags, ...acceptanceFlags }
 
 const repeatedFor = (source: SettingRow['repeatInAdvice']): readonly FlagName[] =>
   settingRows.flatMap(([, { flag, repeatInAdvice }]) => (repeatInAdvice === source ? (flag as FlagName) : []))
@@ -30,9 +31,10 @@ const flagsOfCommands: ReadonlyMap<string, readonly FlagName[]> = new Map<string
   ['replay', ofClusters],
   ['metadata', ofNodes],
   ...['forecast', 'history', 'trend'].map((name) => [name, ofRecords] as const),
-  ...['checks', 'config validate', 'history diff', 'history show', 'plugin list', 'waiver'].map(
+  ...['checks', 'config validate', 'history diff', 'history show', 'plugin list'].map(
     (name) => [name, ['config']] as const,
   ),
+  ['waiver', ['config', 'waivers']],
   ['history copy', []],
 ])
 

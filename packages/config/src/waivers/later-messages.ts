@@ -4,6 +4,9 @@
  */
 const splits: Readonly<Record<string, readonly string[]>> = {
   'consistency/members-match-nodes-config:not-in-nodes-config': ['role-missing'],
+  'consistency/metadata-not-edited:edited': ['went-back'],
+  'consistency/versions-never-fall:key-gone': ['went-back'],
+  'consistency/versions-never-fall:version-fell': ['went-back'],
   'health/metadata-path:no-read-anywhere': ['identity-differs'],
   'health/members-sound:slow-disk': ['stalling-disk'],
   'health/calls-answered:ingress-silent': ['port-silent'],

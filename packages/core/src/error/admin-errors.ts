@@ -50,9 +50,11 @@ export const adminErrors = {
   },
   RP4020: {
     title: 'Admin API denied access',
-    meaning: 'The Admin API, or a proxy in front of it, requires a token or does not accept this one.',
+    meaning:
+      'The Admin API, or a proxy in front of it, requires a token or a password, or does not accept this one.',
     fix: [
       'Set RESTATE_AUTH_TOKEN to a valid token, or pass a file with --admin-token-file. A key of Restate Cloud needs the role "Manage the environment".',
+      'If a proxy asks for a password, put it into the URL: `--admin-url http://USER:PASSWORD@HOST:9070`. Percent-encode characters such as @, / and #.',
     ],
   },
   RP4021: {

@@ -5,7 +5,9 @@
 
 import { builtInFact } from './fact-origin.ts'
 import type { ClusterState, NodeState, Stage } from '../lifecycle/state.ts'
+import type { MetadataChange } from '../metadata/diff/change.ts'
 import type {
+  Deployment,
   EpochMetadata,
   Instant,
   Json,
@@ -36,6 +38,8 @@ export interface EarlierSnapshot {
   readonly metadata?: EarlierMetadata
   /** The edits of the metadata up to the current snapshot that are not undone, the oldest first; missing in snapshots of older versions. */
   readonly edits?: readonly MetadataEdit[]
+  /** What the metadata has lost while all nodes started again, the newest first. Each is kept for a day. */
+  readonly setbacks?: readonly Setback[]
   /** The recent terms of the metadata store, the oldest first; missing in snapshots of older versions. */
   readonly terms?: readonly TermSample[]
   /** The services in the last run that saw any. Missing if none did, or if the cluster has had none for a day. */
@@ -49,6 +53,51 @@ export interface MetadataEdit {
   readonly version: number
   /** The last value that was seen without it. */
   readonly good: TypedMetadata
+  /** The processes that ran with `good`; missing in snapshots of older versions. */
+  readonly witnesses?: Witnesses | undefined
+  /** Earlier edits that `good` still contains, and that were undone since. Their repair is not a part of this edit. */
+  readonly undone?: readonly Pick<MetadataEdit, 'version' | 'good'>[]
+}
+
+/** The processes that ran when a value was seen. A value from the history is only known to be right while one of them runs. */
+export interface Witnesses {
+  readonly seenAt: Instant
+  readonly processes: readonly ServerProcess[]
+  /** Whether the value is older than `seenAt`, because an older version has recorded it without its processes. */
+  readonly areAssumed?: true
+  /** Which nodes have started between `seenAt` and the current snapshot. */
+  readonly started: 'none' | 'some' | 'all' | 'unclear'
+}
+
+/** A running restate-server. */
+export interface ServerProcess {
+  readonly node: string
+  readonly generation: number
+  /** Its address in nodes_config. */
+  readonly address: string | null
+  readonly ageSeconds: number
+  /** In milliseconds since the epoch, by the clock of the machine that has read it. */
+  readonly startedMs: number
+  /** How far the clock of the node was ahead of that clock; null if unknown. */
+  readonly aheadMs: number | null
+}
+
+/** Lost metadata that no running process has ever had. A restored backup and an edit before a restart both look like this. */
+export interface Setback {
+  /** When the lost values were last seen. */
+  readonly seenAt: Instant
+  readonly noticedAt: Instant
+  /** The keys with a lower version. 0 is a missing key. */
+  readonly fallen: readonly { readonly key: string; readonly before: number; readonly after: number }[]
+  /** The other keys with changes that Restate never makes, and the first of these changes. */
+  readonly edited: readonly {
+    readonly key: string
+    readonly before: number
+    readonly after: number
+    readonly changes: readonly MetadataChange[]
+  }[]
+  /** The deployments that are no longer registered, if both runs have read them. */
+  readonly deployments: readonly Pick<Deployment, 'address' | 'services'>[]
 }
 
 /** A decoded metadata value by kind. */
@@ -72,6 +121,10 @@ export interface EarlierServices {
 export interface EarlierMetadata {
   /** The highest version of each key in the store so far. */
   readonly versions: { readonly [key: string]: number }
+  /** The processes that last ran with these versions; missing in snapshots of older versions. */
+  readonly sightings?: readonly { readonly keys: readonly string[]; readonly witnesses: Witnesses }[]
+  /** When these versions were first seen, for the keys that nodes cache; missing in snapshots of older versions. */
+  readonly firstSeenAt?: { readonly [key: string]: Instant }
   /** All features that `nodes_config` has had; null if it never contained a list of features. */
   readonly features: readonly string[] | null
   /** The policies of partitions, by partition ID. */

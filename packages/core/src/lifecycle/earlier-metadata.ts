@@ -1,5 +1,9 @@
 import type { EarlierMetadata, PartitionPolicies } from '../facts/earlier-run-facts.ts'
 import { facts } from '../facts/facts.ts'
+import { isComparedKey, valuesByKey } from '../metadata/edits.ts'
+import { cachedKeys } from '../metadata/places.ts'
+import { witnessesOf } from '../metadata/witnesses.ts'
+import type { Instant } from '../model/index.ts'
 import { valueOf, valuesOf, type Snapshot } from '../snapshot/snapshot.ts'
 
 /**
@@ -12,14 +16,47 @@ export const earlierMetadataOf = (
   before: EarlierMetadata | undefined,
 ): EarlierMetadata => {
   const features = valueOf(snapshot, facts.nodesConfiguration)?.features ?? null
+  const stored = storedVersions(snapshot)
+  const versions = highest(before?.versions ?? {}, stored)
+  const firstSeenAt: Record<string, Instant> = {}
+  for (const key of cachedKeys) {
+    const since = versions[key] === before?.versions[key] ? before?.firstSeenAt?.[key] : undefined
+    firstSeenAt[key] = since ?? snapshot.endedAt
+  }
   return {
-    versions: highest(before?.versions ?? {}, storedVersions(snapshot)),
+    versions,
+    sightings: updateSightings(before?.sightings ?? [], snapshot, { stored, versions }),
+    firstSeenAt,
     features: union(before?.features ?? null, features),
     policies: { ...before?.policies, ...policiesOf(snapshot) },
   }
 }
 
 type Versions = EarlierMetadata['versions']
+type Sightings = NonNullable<EarlierMetadata['sightings']>
+
+/** A key keeps its witnesses until a run sees it again with its highest version. Processes that have started since may never have had it. */
+const updateSightings = (
+  before: Sightings,
+  snapshot: Snapshot,
+  { stored, versions }: { readonly stored: Versions; readonly versions: Versions },
+): Sightings => {
+  const values = valuesByKey(snapshot)
+  const isSeen = (key: string): boolean =>
+    stored[key] === versions[key] && (values.has(key) || !isComparedKey(key))
+  const known = new Set(before.flatMap(({ keys }) => keys))
+  const all = Object.keys(versions)
+  const witnesses = witnessesOf(snapshot)
+  const sightings: Sightings = [
+    { keys: all.filter(isSeen), witnesses },
+    ...before.map((one) => ({ ...one, keys: one.keys.filter((key) => !isSeen(key)) })),
+    {
+      keys: all.filter((key) => !isSeen(key) && !known.has(key)),
+      witnesses: { ...witnesses, areAssumed: true },
+    },
+  ]
+  return sightings.filter((one) => one.keys.length > 0 && one.witnesses.processes.length > 0)
+}
 
 /** Uses the version in the value, like the nodes do. The envelope of a damaged value can contain any version. */
 const storedVersions = (snapshot: Snapshot): Versions =>

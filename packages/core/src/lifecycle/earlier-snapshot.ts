@@ -15,6 +15,8 @@ import { stageReached } from './transition.ts'
 import { editsUntil } from '../metadata/edits.ts'
 import { recentTerms } from '../members/elections.ts'
 import { termReadingOf } from '../members/weakness.ts'
+import { withSetbacks } from '../metadata/setbacks.ts'
+import { witnessesAt } from '../metadata/witnesses.ts'
 
 /** The data of a snapshot that a later one is compared with. Includes the furthest stage from earlier comparisons. */
 export const earlierSnapshotOf = (snapshot: Snapshot): EarlierSnapshot => {
@@ -83,12 +85,23 @@ const replacedBy = (
 
 /** Adds an earlier snapshot for comparison. */
 export const withEarlierSnapshot = (snapshot: Snapshot, earlier: Snapshot): Snapshot => {
-  const summary = summaryOf(earlier)
+  const summary = withStarts(summaryOf(earlier), snapshot)
   const previous = lastReadFacts(earlier)
   // What the earlier run could not read may be from the cluster that this one has replaced.
   const lastRead = summary.replaced === undefined ? { ...earlier, facts: previous } : earlier
-  const fact = collectedAt({ ...summary, edits: editsUntil(snapshot, lastRead, summary) }, earlier.takenAt)
+  const compared = { ...summary, edits: editsUntil(snapshot, lastRead, summary) }
+  const fact = collectedAt(withSetbacks(compared, snapshot, lastRead), earlier.takenAt)
   return { ...withFacts(snapshot, ofCluster(facts.earlierSnapshot, fact)), previous }
+}
+
+const withStarts = (summary: EarlierSnapshot, snapshot: Snapshot): EarlierSnapshot => {
+  const { metadata } = summary
+  if (metadata?.sightings === undefined) return summary
+  const sightings = metadata.sightings.map((one) => ({
+    ...one,
+    witnesses: witnessesAt(one.witnesses, snapshot),
+  }))
+  return { ...summary, metadata: { ...metadata, sightings } }
 }
 
 /** The facts of a snapshot. Where it has no value, that of the last run that read the fact. */

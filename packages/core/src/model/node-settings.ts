@@ -37,6 +37,7 @@ export const settingKinds = {
   'metadata-client.type': 'plain',
   'metadata-server.raft-election-tick': 'plain',
   'metadata-server.raft-tick-interval': 'plain',
+  'metadata-update-interval': 'plain',
   'networking.connect-retry-policy.factor': 'plain',
   'networking.connect-retry-policy.initial-interval': 'plain',
   'networking.connect-retry-policy.interval': 'plain',

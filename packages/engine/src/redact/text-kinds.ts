@@ -29,6 +29,8 @@ const kinds: Readonly<Record<string, TextKind>> = {
   digest: 'digest',
   // N3, an address, a partition or a metadata key.
   key: 'reference',
+  'sightings.keys': 'reference',
+  'subject.id': 'reference',
   node: 'reference',
   target: 'reference',
   Node: 'reference',
@@ -75,6 +77,8 @@ const kinds: Readonly<Record<string, TextKind>> = {
   status: 'keep',
   state: 'keep',
   reached: 'keep',
+  'witnesses.started': 'keep',
+  'changes.what': 'keep',
   code: 'keep',
   kind: 'keep',
   effects: 'keep',

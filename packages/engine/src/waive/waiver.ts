@@ -62,10 +62,13 @@ export const covers = (waiver: Waiver, finding: Waivable): boolean =>
 export const overlaps = (waiver: Waiver, finding: Waivable): boolean =>
   isOfKind(waiver, finding) && finding.targets.some((target) => isAbout(waiver, target))
 
-const isOfKind = (waiver: Waiver, { check, message, key }: Waivable): boolean =>
-  concernsCheck(waiver, check) &&
-  (waiver.message === null ||
-    ([waiver.message, ...(waiver.laterMessages ?? [])].includes(message) && waiver.key === key))
+const isOfKind = (waiver: Waiver, { check, message, key }: Waivable): boolean => {
+  if (!concernsCheck(waiver, check)) return false
+  if (waiver.message === null) return true
+  if (waiver.message === message) return waiver.key === key
+  // A later message can have keys although the earlier one had none.
+  return waiver.laterMessages?.includes(message) === true && (waiver.key ?? key) === key
+}
 
 const isAbout = ({ targets }: Waiver, { kind, id }: Target): boolean =>
   targets === null || targets.some((target) => target.kind === kind && target.id === id)

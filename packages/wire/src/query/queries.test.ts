@@ -22,7 +22,7 @@ describe('queries', () => {
         "'experimental-enable-vqueues-migration-skip-completed', 'gossip-failure-threshold', " +
         "'gossip-loneliness-threshold', 'gossip-suspect-interval', 'gossip-tick-interval', " +
         "'gossip-time-skew-threshold', 'ingress.request-size-limit', 'metadata-client.addresses', 'metadata-client.message-size-limit', 'metadata-client.path', 'metadata-client.type', " +
-        "'metadata-server.raft-election-tick', 'metadata-server.raft-tick-interval', " +
+        "'metadata-server.raft-election-tick', 'metadata-server.raft-tick-interval', 'metadata-update-interval', " +
         "'networking.connect-retry-policy.factor', 'networking.connect-retry-policy.initial-interval', " +
         "'networking.connect-retry-policy.interval', 'networking.connect-retry-policy.max-attempts', " +
         "'networking.connect-retry-policy.max-interval', 'networking.connect-retry-policy.type', " +

@@ -36,7 +36,7 @@ export default class WaiverAdd extends PreflightCommand {
   ]
   static override args = {
     finding: Args.string({
-      description: 'finding in the report: its ID (f-…), fingerprint or check',
+      description: 'fingerprint of a finding; with --from, also its ID (f-…) or its check',
       name: 'FINDING',
       ignoreStdin: true,
     }),
@@ -143,6 +143,8 @@ const subjectsOf = async (
       notes: [...new Set(findings.flatMap((one) => notesOn(one, severity)))],
     }
   }
+  if (from === undefined && ofReport && finding?.includes(':') === true)
+    return { subjects: [{ fingerprint: finding }], notes: [] }
   if (check !== undefined && finding === undefined && from === undefined)
     return { subjects: [{ check, ...given('targets', target) }], notes: [] }
   throw new PreflightError('RP1007', 'Give a finding or --all with --from REPORT, or use --check CHECK.')

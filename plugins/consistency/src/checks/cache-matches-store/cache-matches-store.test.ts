@@ -13,6 +13,7 @@ import { deployed, storedAt } from '../../../test/deployed.ts'
 import { comparedValues, findingsIn } from '../../../test/re-check.ts'
 import { cutOff } from '../../../test/cut-off.ts'
 import { cacheMatchesStore } from './cache-matches-store.ts'
+import { readAfter, runs } from '../../../test/runs.ts'
 
 const at = (version: number) => (value: MetadataDigest | null) =>
   ({ ...(value as MetadataDigest), version, bodyVersion: version }) as MetadataDigest
@@ -33,6 +34,13 @@ const withoutVersion = (value: MetadataDigest | null): MetadataDigest => ({
   ...undecodable,
   version: null,
 })
+
+const polling = (interval: string, stored = 6) =>
+  tableAt(clusterBuilder({ nodes: 1 }), stored, { N1: 5 }).change(
+    facts.settings,
+    (settings) => ({ ...settings, 'metadata-update-interval': interval }),
+    'N1',
+  )
 
 checkTester(cacheMatchesStore, {
   passes: [
@@ -57,6 +65,33 @@ checkTester(cacheMatchesStore, {
     },
   ],
   finds: [
+    ...(
+      [
+        ['the default interval', 'value-refused', runs(polling('10s'))],
+        ['a long interval', 'not-fetched-yet', runs(polling('2m'))],
+        ['a part of a long interval', 'not-fetched-yet', runs(polling('2m'), readAfter(100, polling('2m')))],
+        [
+          'a long interval that has passed',
+          'value-refused',
+          runs(polling('2m'), readAfter(100, polling('2m')), readAfter(200, polling('2m'))),
+        ],
+        [
+          'a long interval and a new value',
+          'not-fetched-yet',
+          runs(polling('2m'), readAfter(200, polling('2m', 7))),
+        ],
+      ] as const
+    ).map(([name, message, snapshot]) => ({
+      name: `${message} with ${name}`,
+      snapshot,
+      findings: [
+        {
+          message,
+          severity: message === 'value-refused' ? ('critical' as const) : ('info' as const),
+          targets: ['N1', 'partition_table'],
+        },
+      ],
+    })),
     {
       name: 'one node of three that lags',
       snapshot: tableAt(clusterBuilder(), 7, { N1: 7, N2: 6, N3: 7 }),

@@ -111,13 +111,13 @@ it('confirms a cache that is ahead for each key separately', () => {
 it('writes a value back only if all nodes have answered with the same version', () => {
   const advice = (cluster: ReturnType<typeof storeAt>, N2 = 9) =>
     JSON.stringify(findingsIn(cacheNotAhead, deployed(cluster, storedAt(3), { N1: 9, N2, N3: 9 }).build()))
-  expect(advice(clusterBuilder())).toContain('restatectl=schema_registry.v9.json')
-  expect(advice(clusterBuilder(), 8)).not.toContain('restatectl=')
+  expect(advice(clusterBuilder())).toContain('put --key schema_registry --version 3')
+  expect(advice(clusterBuilder(), 8)).not.toContain('put --key')
   expect(
     JSON.stringify(
       findingsIn(cacheNotAhead, deployed(clusterBuilder().down('N3'), storedAt(3), { N1: 9, N2: 9 }).build()),
     ),
-  ).not.toContain('restatectl=')
+  ).not.toContain('put --key')
 })
 
 it('writes nodes_config back only to an external store, because metadata servers would crash', () => {
@@ -128,6 +128,6 @@ it('writes nodes_config back only to an external store, because metadata servers
         cluster.change(facts.storedAfter, (after) => ({ ...after, nodes_config: null })).build(),
       ),
     )
-  expect(advice(clusterBuilder())).not.toContain('restatectl=')
-  expect(advice(withExternalMetadata(clusterBuilder()))).toContain('restatectl=nodes_config')
+  expect(advice(clusterBuilder())).not.toContain('put --key')
+  expect(advice(withExternalMetadata(clusterBuilder()))).toContain('put --key nodes_config --version 0')
 })

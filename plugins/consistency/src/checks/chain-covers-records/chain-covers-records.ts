@@ -10,7 +10,7 @@ import {
 import { versionsWith } from '@restate-preflight/core/helpers'
 import type { LogletCopy, Segment } from '@restate-preflight/core/model'
 import { storeIsBehind, wasEdited } from '../../causes.ts'
-import { keepRunning } from '../../repairs.ts'
+import { correctByHand, keepRunning } from '../../repairs.ts'
 
 const key = 'bifrost_config'
 
@@ -50,12 +50,7 @@ export const chainCoversRecords = defineCheck({
           text: 'An older bifrost_config was probably written back. If you record your runs, the history may have the lost segments:',
           command: preflight('check', 'audit', '--record'),
         },
-        {
-          text: 'Or write back a copy that has all segments. For <FILE>, use the output of `restatectl metadata get` from just before the edit:',
-          command: restatectl('metadata', 'put', '--key', key, '<FILE>'),
-          dangerous: true,
-        },
-        'Without such a copy, ask the Restate team for help.',
+        correctByHand('consistency/chain-covers-records'),
       ],
     },
     'records-cut-off': {

@@ -1,11 +1,11 @@
 import { defineCheck, facts, logWithId, restatectl } from '@restate-preflight/core'
 import type { Segment } from '@restate-preflight/core/model'
-import { correctSegments } from '../../edited-logs.ts'
+import { correctByHand } from '../../repairs.ts'
 
 const restoreLogs = [
   'Stop writing to the cluster.',
   { text: 'To show the segments:', command: restatectl('logs', 'describe', '{log}', '--all') },
-  correctSegments,
+  correctByHand('consistency/chain-ordered'),
 ] as const
 
 export const chainOrdered = defineCheck({

@@ -37,7 +37,6 @@ checkTester(featuresKept, {
             before: ['controlled-idempotent-sharding'],
             after: [],
             servers: ['n2 (N2) with 1.6.2'],
-            patch: '[{"op":"add","path":"/features","value":["controlled-idempotent-sharding"]}]',
             earlierAt: testTime,
           },
         },

@@ -1,6 +1,7 @@
-import { clusterSubject, defineCheck, facts, preflight, restatectl } from '@restate-preflight/core'
+import { clusterSubject, defineCheck, facts, preflight } from '@restate-preflight/core'
 import { describeServers, nodesWithout, nodeTargets } from '../../older-servers.ts'
 import { isOtherCluster } from '../../other-cluster.ts'
+import { correctByHand } from '../../repairs.ts'
 
 /** Features are set when a cluster is provisioned. Servers older than 1.7 drop them when they write nodes_config. */
 export const featuresKept = defineCheck({
@@ -20,16 +21,13 @@ export const featuresKept = defineCheck({
       fix: [
         {
           text: 'Upgrade the servers that are older than 1.7, and do not restart any other server. To show the versions:',
+          tasks: ['stop'],
           command: preflight('status', '-v'),
           dangerous: true,
         },
+        correctByHand('consistency/features-kept'),
         {
-          text: 'Then restore the features in nodes_config. The command applies the change immediately, even with --dry-run:',
-          command: restatectl('metadata', 'patch', '--key', 'nodes_config', '--patch', '{patch}'),
-          dangerous: true,
-        },
-        {
-          text: 'Restart the nodes that have started since {earlierAt}, one at a time.',
+          text: 'Once the features are back, restart the nodes that have started since {earlierAt}, one at a time.',
           tasks: ['restart'],
           dangerous: true,
         },
@@ -40,7 +38,10 @@ export const featuresKept = defineCheck({
       details: 'nodes_config has these features: {after}. Registered servers that drop features: {servers}.',
       impact:
         'The features are permanently lost the next time that such a server changes nodes_config, for example when it restarts.',
-      fix: ['Upgrade or stop the older servers now.', 'Never start an older server in this cluster.'],
+      fix: [
+        { text: 'Upgrade or stop the older servers now.', tasks: ['stop'] },
+        'Never start an older server in this cluster.',
+      ],
     },
     'features-unknown': {
       summary: 'nodes_config was last written by a server that drops features',
@@ -49,7 +50,10 @@ export const featuresKept = defineCheck({
       impact:
         'If the cluster had features, they are lost. While versions are mixed, features can be lost again.',
       fix: [
-        'If you are upgrading from 1.6, there were no features to lose. Finish the upgrade.',
+        {
+          text: 'If you are upgrading from 1.6, there were no features to lose. Finish the upgrade.',
+          tasks: ['stop'],
+        },
         {
           text: 'Otherwise, compare with an earlier snapshot. For <FILE>, use its path:',
           command: preflight('check', '--since', '<FILE>'),
@@ -69,9 +73,7 @@ export const featuresKept = defineCheck({
       const before = earlier.metadata?.features ?? []
       const lost = before.filter((feature) => !features.includes(feature))
       if (lost.length > 0) {
-        const value = [...features, ...lost]
-        const patch = JSON.stringify([{ op: 'add', path: '/features', value }])
-        const compared = { ...data, lost, before, patch, earlierAt: earlier.takenAt }
+        const compared = { ...data, lost, before, earlierAt: earlier.takenAt }
         return report('features-lost', compared, { targets, magnitude: lost.length })
       }
     }

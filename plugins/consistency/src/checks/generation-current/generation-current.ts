@@ -25,7 +25,7 @@ export const generationCurrent = defineCheck({
       impact:
         'A newer process has registered as {node}. Both may act at the same time, with the same or with different disks.',
       fix: [
-        'Stop the old {node|process|processes} at {address}.',
+        { text: 'Stop the old {node|process|processes} at {address}.', tasks: ['stop'] },
         {
           text: 'Make sure that only one process runs as {node}. To show the registered {node|process|processes}:',
           command: restatectl('nodes', 'list'),
@@ -42,7 +42,7 @@ export const generationCurrent = defineCheck({
       fix: [
         keepRunning,
         {
-          text: 'Set `current_generation` in nodes_config to the generation that runs. To show the stored value:',
+          text: 'Find out who wrote nodes_config. To show the stored value:',
           command: restatectl('metadata', 'get', '--key', 'nodes_config'),
         },
       ],

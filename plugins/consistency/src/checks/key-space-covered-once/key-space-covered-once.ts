@@ -1,21 +1,8 @@
-import {
-  type ActionText,
-  agree,
-  defineCheck,
-  facts,
-  preflight,
-  restatectl,
-  type Target,
-} from '@restate-preflight/core'
+import { agree, defineCheck, facts, type Target } from '@restate-preflight/core'
 import type { Partition } from '@restate-preflight/core/model'
-import { patchForRanges } from './original-ranges.ts'
+import { correctByHand, keepRunning } from '../../repairs.ts'
 
 const lastKey = 2n ** 64n - 1n
-
-const patchFormat = {
-  text: 'To learn what to use for <PATCH>:',
-  command: preflight('explain', 'consistency/key-space-covered-once'),
-} as const
 
 export const keySpaceCoveredOnce = defineCheck({
   id: 'consistency/key-space-covered-once',
@@ -30,14 +17,7 @@ export const keySpaceCoveredOnce = defineCheck({
       details: 'No partition covers {ranges}.',
       impact:
         'Requests for these keys fail with "Cannot find partition". Requests for other keys work, so the problem looks intermittent.',
-      fix: [
-        patchFormat,
-        {
-          text: 'Then extend the partition below or above the gap. The command applies the change immediately, even with --dry-run:',
-          command: restatectl('metadata', 'patch', '--key', 'partition_table', '--patch', '<PATCH>'),
-          dangerous: true,
-        },
-      ],
+      fix: [correctByHand('consistency/key-space-covered-once')],
     },
     overlap: {
       keepNodesRunning: true,
@@ -45,55 +25,25 @@ export const keySpaceCoveredOnce = defineCheck({
       details: 'Several partitions cover {ranges}.',
       impact:
         'Nodes reject this partition table and keep the previous one. A node that restarts cannot load the table and does not start.',
-      fix: [
-        { text: 'Do not restart any node.', dangerous: true },
-        patchFormat,
-        {
-          text: 'Then restore the old ranges. The command applies the change immediately, even with --dry-run:',
-          command: restatectl('metadata', 'patch', '--key', 'partition_table', '--patch', '<PATCH>'),
-          dangerous: true,
-        },
-      ],
+      fix: [keepRunning, correctByHand('consistency/key-space-covered-once')],
     },
     'inverted-range': {
       keepNodesRunning: true,
       summary: 'The range of a partition ends before it starts',
       details: 'Start and end of the range: {ranges}.',
       impact: 'The partition has no keys, and nodes may reject the partition table.',
-      fix: [
-        { text: 'Do not restart any node.', dangerous: true },
-        patchFormat,
-        {
-          text: 'Then correct the range. The command applies the change immediately, even with --dry-run:',
-          command: restatectl('metadata', 'patch', '--key', 'partition_table', '--patch', '<PATCH>'),
-          dangerous: true,
-        },
-      ],
+      fix: [keepRunning, correctByHand('consistency/key-space-covered-once')],
     },
   },
   run({ facts, report, notApplicable }) {
     const { partitions } = facts.table
     if (partitions.length === 0) return notApplicable('the cluster has no partitions')
-    const patch = patchForRanges(facts.table)
     for (const fault of faultsOf(partitions)) {
       const targets = fault.ids.map((id): Target => ({ kind: 'partition', id: String(id) }))
-      report(
-        fault.kind,
-        { ranges: describe(fault) },
-        patch === null ? { targets } : { targets, fix: restoring(patch, fault) },
-      )
+      report(fault.kind, { ranges: describe(fault) }, { targets })
     }
   },
 })
-
-const restoring = (patch: string, { kind }: RangeDefect): readonly ActionText[] => [
-  ...(kind === 'gap' ? [] : [{ text: 'Do not restart any node.', dangerous: true }]),
-  {
-    text: 'Restore the original ranges. The command applies the change immediately, even with --dry-run:',
-    command: restatectl('metadata', 'patch', '--key', 'partition_table', '--patch', patch),
-    dangerous: true,
-  },
-]
 
 interface RangeDefect {
   readonly kind: 'gap' | 'overlap' | 'inverted-range'

@@ -34,6 +34,7 @@ export const leadersAreNewest = defineCheck({
         { text: 'Check whether {node} can reach the other nodes:', command: preflight('status') },
         {
           text: 'If not, restore the network, or stop the {node|process|processes}. To show the current {partition|leader|leaders}:',
+          tasks: ['stop'],
           command: restatectl('partitions', 'list'),
         },
       ],

@@ -31,7 +31,10 @@ export const lifecycleGoesForward = defineCheck({
       fix: [
         'Compare the addresses with those of the earlier snapshot.',
         'If they are right, stop writing, and find out who provisioned the cluster again.',
-        'Then start the nodes with the data directories of the first cluster.',
+        {
+          text: 'Then start the nodes with the data directories of the first cluster. A node keeps its data in a folder with its name, which is the host name by default. If that has changed, set `node-name` (RESTATE_NODE_NAME) to the name of the old folder.',
+          tasks: ['stop'],
+        },
       ],
     },
     'node-went-back': {
@@ -43,7 +46,7 @@ export const lifecycleGoesForward = defineCheck({
         'Do not provision {node}.',
         {
           text: 'Stop {node|it|them}, and restore the data {node|directory or its volume|directories or their volumes}.',
-          tasks: ['inspect'],
+          tasks: ['stop', 'inspect'],
           on: '{node}',
         },
         {

@@ -1,7 +1,7 @@
 import { defineCheck, derived, facts, logWithId, restatectl, type Target } from '@restate-preflight/core'
 import type { Log, Logs } from '@restate-preflight/core/model'
 import { undecoded } from '../../undecoded.ts'
-import { correctSegments } from '../../edited-logs.ts'
+import { correctByHand } from '../../repairs.ts'
 
 export const logletIdsDeriveFromLog = defineCheck({
   id: 'consistency/loglet-ids-derive-from-log',
@@ -23,7 +23,7 @@ export const logletIdsDeriveFromLog = defineCheck({
           text: 'To show the segments:',
           command: restatectl('logs', 'describe', '{log}', '--all', '--extra'),
         },
-        correctSegments,
+        correctByHand('consistency/loglet-ids-derive-from-log'),
       ],
     },
     'id-deviates': {

@@ -13,8 +13,8 @@ import type { Loglet, Logs, NodesConfiguration } from '@restate-preflight/core/m
 import { isNotLocated } from '../../causes.ts'
 import { logsCannotBeReplicated, logShortfall } from '../../shortfall.ts'
 import { undecoded } from '../../undecoded.ts'
-import { correctSegments } from '../../edited-logs.ts'
 import { unlocatedServers } from '../../locations.ts'
+import { correctByHand } from '../../repairs.ts'
 
 export const logsOpen = defineCheck({
   id: 'consistency/logs-open',
@@ -81,7 +81,7 @@ export const logsOpen = defineCheck({
       fix: [
         'Stop writing to the {log|log|logs}.',
         { text: 'To show the segments:', command: restatectl('logs', 'describe', '{log}', '--all') },
-        correctSegments,
+        correctByHand('consistency/logs-open'),
       ],
     },
   },

@@ -1,6 +1,6 @@
 import { defineCheck, facts, restatectl } from '@restate-preflight/core'
 import { newerVersionIn } from '../../newer-servers.ts'
-import { keepRunning } from '../../repairs.ts'
+import { correctByHand, keepRunning } from '../../repairs.ts'
 
 export const metadataDecodable = defineCheck({
   id: 'consistency/metadata-decodable',
@@ -51,11 +51,7 @@ const correctField = [
     text: 'Compare the value with that of another partition. To show it:',
     command: restatectl('metadata', 'get', '--key', '{key}'),
   },
-  {
-    text: 'Correct {path}. For <PATCH>, use a JSON patch in quotes. The command applies the change immediately, even with --dry-run:',
-    command: restatectl('metadata', 'patch', '--key', '{key}', '--patch', '<PATCH>'),
-    dangerous: true,
-  },
+  correctByHand('consistency/metadata-decodable'),
 ] as const
 
 /** The first byte of a stored value (`types/src/storage.rs`). */

@@ -1,52 +1,19 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { type Recording, withEarlierSnapshot } from '@restate-preflight/core/host'
-import type { NodesConfiguration, Partition, RegisteredNode } from '@restate-preflight/core/model'
 import { type ClusterBuilder, clusterBuilder } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
 import { describe, expect, it } from 'vitest'
-import { sealMarker, segment, withChain, withRecords, withVersion } from '../../../test/chains.ts'
+import { sealMarker, segment, withChain, withRecords } from '../../../test/chains.ts'
 import { after, registered } from '../../../test/compared.ts'
 import { metadataNotEdited } from './metadata-not-edited.ts'
 import { undoPatch } from './undo.ts'
 import { toExactJson } from '../../repairs.ts'
-
-/** The last of some runs, each compared with the one before. */
-const runs = (...all: readonly ClusterBuilder[]): Snapshot =>
-  all.map((one) => one.build()).reduce((earlier, snapshot) => withEarlierSnapshot(snapshot, earlier))
+import { aged, runs } from '../../../test/runs.ts'
+import { epoch, inGeneration, nodes, shortened, table } from '../../../test/values.ts'
 
 const [first, second] = [segment(0, 1), segment(1, 10)]
 const good = withChain(10, first, second)
 const older = withChain(11, first)
-
-const nodes = (
-  version: number,
-  third: Partial<RegisteredNode> | null,
-  more: Partial<NodesConfiguration> = {},
-) =>
-  withVersion('nodes_config', version).change(facts.nodesConfiguration, (value) => ({
-    ...value,
-    ...more,
-    version,
-    nodes: value.nodes.flatMap((node) =>
-      node.id !== 3 ? node : third === null ? [] : { ...node, ...third },
-    ),
-  }))
-const inGeneration = (generation: number) => ({ currentGeneration: { id: 3, generation } })
-
-const table = (version: number, change: (partition: Partition) => Partial<Partition> = () => ({})) =>
-  withVersion('partition_table', version).change(facts.partitionTable, (value) => ({
-    ...value,
-    version,
-    partitions: value.partitions.map((partition) => ({ ...partition, ...change(partition) })),
-  }))
-const shortened = ({ id }: Partition) => (id === 0 ? { end: '7' } : {})
-
-const epoch = (version: number, value: string) =>
-  withVersion('pp_epoch_0', version).change(
-    facts.epoch,
-    (stored) => stored && { ...stored, version, epoch: value },
-    '0',
-  )
 
 const redacted: Recording = {
   ...nodes(20, {}, { clusterName: 'cluster-1a2b' }).build(),
@@ -61,6 +28,11 @@ const options = { accepted: ['bifrost_config@11'] }
 
 checkTester(metadataNotEdited, {
   passes: [
+    {
+      name: 'an accepted edit after a restart',
+      snapshot: runs(good, older, aged(withChain(12, first), 60)),
+      options,
+    },
     { name: 'a new segment', snapshot: runs(good, withChain(12, first, second, segment(2, 20))) },
     {
       name: 'a seal marker that comes and goes',
@@ -114,6 +86,47 @@ checkTester(metadataNotEdited, {
     },
   ],
   finds: [
+    {
+      name: 'an edit or a restore once all nodes have started',
+      snapshot: runs(good, older, aged(withChain(12, first), 60)),
+      findings: [{ message: 'went-back', targets: ['bifrost_config'] }],
+    },
+    {
+      name: 'a change during the upgrade to a newer Restate',
+      snapshot: runs(good, aged(registered(withChain(11, first), {}, { 2: '9.0.0' }), 60)),
+      findings: [{ message: 'unknown-change', targets: ['bifrost_config'], severity: 'medium' }],
+    },
+    {
+      name: 'an edit after a run without contact',
+      snapshot: runs(
+        good,
+        older,
+        withChain(11, first).lose(facts.nodesConfiguration, 'cluster', 'RP4011'),
+        older,
+      ),
+      findings: lostSegment,
+    },
+    ...[0, 1].map((more) => ({
+      name: `what the repair of another edit has lost, ${more} runs later`,
+      snapshot: runs(
+        good,
+        withChain(12, segment(0, 2), second, segment(2, 20)),
+        ...Array.from({ length: more + 1 }, () => withChain(13, first, second)),
+      ),
+      findings: [
+        { message: 'edited', targets: ['bifrost_config'], magnitude: 1, data: { edit: 'bifrost_config@13' } },
+      ],
+    })),
+    {
+      name: 'a later edit after only the first was undone',
+      snapshot: runs(
+        good,
+        withChain(12, segment(0, 2), second, segment(2, 20)),
+        withChain(13, segment(0, 2), second, segment(2, 25)),
+        withChain(14, first, second, segment(2, 25)),
+      ),
+      findings: edited('bifrost_config', 13, 'log 0: segment 2 base LSN 20 → 25'),
+    },
     { name: 'a lost segment', snapshot: runs(good, older), findings: lostSegment },
     {
       name: 'it again in later runs',
@@ -209,18 +222,15 @@ describe('the patch for a lost segment', () => {
     ])
   })
 
-  it('restores only the nodeset of a segment that is still there, and keeps later segments', () => {
-    expect(patchFor(withChain(15, first, segment(1, 10, [7]), segment(2, 20)))).toMatchObject([
-      { op: 'add', path: '/logs/1/1/chain/0/1/params' },
-      { op: 'add', path: '/logs/1/1/chain/1/1/params', value: params },
-    ])
-  })
-
   it.each([
     ['a later segment is lost too', withRecords(later(), { segment: 2 })],
     [
       'its whole log is lost',
       withChain(11).change(facts.logs, (value) => ({ ...value, logs: value.logs.slice(1) })),
+    ],
+    [
+      'only its nodeset differs, some versions later',
+      withChain(15, first, segment(1, 10, [7]), segment(2, 20)),
     ],
     ['it is sealed', withRecords(later(), { segment: 1, isSealed: true })],
     [

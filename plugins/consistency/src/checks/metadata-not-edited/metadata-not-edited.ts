@@ -1,18 +1,26 @@
-import { type Cause, clusterSubject, defineCheck, facts, restatectl } from '@restate-preflight/core'
-import { changesOfEdit, changeText, firstOf, type TypedMetadata } from '@restate-preflight/core/helpers'
-import { epochKey } from '@restate-preflight/core/model'
-import { epochIsLost, registerIsBehind } from '../../causes.ts'
+import { type Cause, clusterSubject, defineCheck, facts, nodeKey, restatectl } from '@restate-preflight/core'
+import {
+  changesOfEdit,
+  changeText,
+  firstOf,
+  type MetadataEdit,
+  type TypedMetadata,
+} from '@restate-preflight/core/helpers'
+import { parseEpochKey } from '@restate-preflight/core/model'
+import { epochIsLost, registerIsBehind, versionFell } from '../../causes.ts'
 import { newerVersionIn } from '../../newer-servers.ts'
-import { checkAgain, keepRunning, patchStep } from '../../repairs.ts'
+import { checkAgain, correctByHand, keepRunning, patchStep } from '../../repairs.ts'
 import { undoPatch } from './undo.ts'
+import { describeSetback, stepsToAccept, wentBack } from '../../setback.ts'
 
+const id = 'consistency/metadata-not-edited'
 const maxChanges = 4
 
 const details = 'Since version {good} of {key}: {changes}.'
 const accept = 'If the change is intended, add {edit} to the option `accepted` of this check.'
 
 export const metadataNotEdited = defineCheck({
-  id: 'consistency/metadata-not-edited',
+  id,
   should: 'the metadata has only changed in ways that Restate changes it',
   tags: ['metadata'],
   severity: 'critical',
@@ -43,14 +51,11 @@ export const metadataNotEdited = defineCheck({
           text: 'Find out who wrote {key}. To show the stored value:',
           command: restatectl('metadata', 'get', '--key', '{key}'),
         },
-        {
-          text: 'Correct only the changed fields, because an older copy lacks what Restate has written since. For <PATCH>, use a JSON patch in quotes. The command applies the change immediately, even with --dry-run:',
-          command: restatectl('metadata', 'patch', '--key', '{key}', '--patch', '<PATCH>'),
-          dangerous: true,
-        },
+        correctByHand(id),
         accept,
       ],
     },
+    'went-back': wentBack,
     'unknown-change': {
       summary: '{key} {key|has a change|have changes} that the known versions of Restate never make',
       details,
@@ -64,11 +69,43 @@ export const metadataNotEdited = defineCheck({
     if (earlier.status === 'unavailable' || earlier.value.edits === undefined)
       return notApplicable('there is no earlier snapshot')
     const key = target.id
+    const isAccepted = (name: string, version: number): boolean =>
+      options.accepted.includes(`${name}@${version}`)
+    const describe = (good: number, version: number, changes: readonly Change[]) => {
+      const texts = changes.map((change) => changeText(change, nameOf))
+      return { key, good, edit: `${key}@${version}`, changes: firstOf(texts, maxChanges).join('; ') }
+    }
+    // The epochs of all partitions share one finding.
+    const about = (edit: string, { length }: readonly Change[]) => ({
+      magnitude: length,
+      ...(parseEpochKey(key) === null && { key: edit }),
+    })
+    const { edits, setbacks = [] } = earlier.value
+    let hasSetback = false
+    for (const setback of setbacks) {
+      // The first key stands for all, so that a restore is one finding.
+      const first = setback.edited.find((one) => !isAccepted(one.key, one.after))
+      if (first?.key !== key) continue
+      hasSetback = true
+      const version = newerVersionIn(facts.register)
+      const data = describe(first.before, first.after, first.changes)
+      const follows = setback.fallen.slice(0, 1).map((one) => versionFell(one.key))
+      if (version === undefined) {
+        const fix = stepsToAccept(id, key, data.edit)
+        report('went-back', describeSetback(setback, nameOf), { key: data.edit, follows, fix })
+      } else {
+        report(
+          'unknown-change',
+          { ...data, version },
+          { ...about(data.edit, first.changes), follows, severity: 'medium' },
+        )
+      }
+    }
+
+    const edit = edits.find((one) => one.key === key && !isAccepted(key, one.version))
+    if (hasSetback && edit === undefined) return
     const { stored } = facts
     if (stored?.bodyVersion == null) return notApplicable('the key does not exist, or cannot be decoded')
-    const edit = earlier.value.edits.find(
-      (one) => one.key === key && !options.accepted.includes(`${key}@${one.version}`),
-    )
     if (edit === undefined) return
     const { kind, value: good } = edit.good
     if (stored.bodyVersion < good.version)
@@ -79,43 +116,58 @@ export const metadataNotEdited = defineCheck({
       if (kind === 'logs') return { kind, value: facts.logs }
       return {
         kind,
-        value: read('epoch', key.slice(epochKey(0).length - 1)) ?? notApplicable('the key does not exist'),
+        value: read('epoch', parseEpochKey(key) ?? key) ?? notApplicable('the key does not exist'),
       }
     }
     const now = current()
     const changes = changesOfEdit(edit, now, nameOf)
     if (changes.length === 0) return
-    const texts = changes.map((change) => changeText(change, nameOf))
-    const data = {
-      key,
-      good: good.version,
-      edit: `${key}@${edit.version}`,
-      changes: firstOf(texts, maxChanges).join('; '),
-    }
-    // The epochs of all partitions share one finding.
-    const about = { magnitude: changes.length, ...(kind !== 'epoch' && { key: data.edit }) }
+    const data = describe(good.version, edit.version, changes)
+    const scope = about(data.edit, changes)
     const version = newerVersionIn(facts.register)
     if (version !== undefined)
-      return report('unknown-change', { ...data, version }, { ...about, severity: 'medium' })
-    const patch = undoPatch(edit, now, { order: stored.order, tails: available('tails').get(clusterSubject) })
-    const caveat = changes.some(({ before }) => before === null)
-      ? ' Nodes that run an added partition then exit, so start them again.'
-      : ''
-    const undo = patchStep(
-      `Restore what version ${good.version} had.${caveat}`,
-      key,
-      stored.bodyVersion,
-      patch,
+      return report('unknown-change', { ...data, version }, { ...scope, severity: 'medium' })
+    const tails = available('tails').get(clusterSubject)
+    // The change may be the repair of what the setback has reported.
+    const isInDoubt = setbacks.some(({ fallen, edited }) =>
+      [...fallen, ...edited].some((one) => one.key === key),
     )
-    // The running nodes know their epochs and generations better than an earlier run does.
-    const causes = changes.flatMap(({ subject, what }): readonly Cause[] => {
-      if (kind === 'epoch') return [epochIsLost(subject.id)]
-      return what === 'generation' ? [registerIsBehind(subject.id)] : []
-    })
+    const isStored = now.value.version === stored.bodyVersion
+    const patch = isStored && !isInDoubt ? undoPatch(edit, now, { order: stored.order, tails }) : []
+    const undo = patchStep(describeUndo(edit, changes), key, stored.bodyVersion, patch)
     report('edited', data, {
-      ...about,
-      follows: causes.length === changes.length ? causes : [],
+      ...scope,
+      follows: findLiveCauses(edit, now, changes),
       ...(patch.length > 0 && { fix: [keepRunning, undo, checkAgain, accept] }),
     })
   },
 })
+
+type Change = ReturnType<typeof changesOfEdit>[number]
+
+const describeUndo = ({ good }: MetadataEdit, changes: readonly Change[]): string => {
+  const sentences = [
+    `Unless a node has restarted since this check, restore what version ${good.value.version} had.`,
+  ]
+  if (good.kind === 'partition-table')
+    sentences.push('State that calls have written to another partition since the edit is then lost.')
+  if (changes.some(({ before }) => before === null))
+    sentences.push('Nodes that run an added partition exit, so start them again.')
+  return sentences.join(' ')
+}
+
+/** The running nodes know their epochs and generations better than an earlier run does. Empty if anything else has changed. */
+const findLiveCauses = (
+  { good }: MetadataEdit,
+  now: TypedMetadata,
+  changes: readonly Change[],
+): readonly Cause[] => {
+  if (good.kind === 'epoch') return changes.map(({ subject }) => epochIsLost(subject.id))
+  if (good.kind !== 'nodes-configuration' || now.kind !== good.kind) return []
+  const names = new Map(good.value.nodes.map((node) => [node.id, node.name]))
+  const sameNames = now.value.nodes
+    .filter((node) => names.get(node.id) === node.name)
+    .map((node) => nodeKey(node.id))
+  const changed = changes.map(({ subject }) => subject.id)
+  return changed.every((node) => sameNames.includes(node)) ? changed.map(registerIsBehind) : []
+}

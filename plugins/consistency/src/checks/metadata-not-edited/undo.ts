@@ -22,19 +22,26 @@ interface Circumstances {
 /** Linux limits an argument to 128 kB. */
 const maxLength = 100_000
 
-/** The JSON patch that undoes an edit; empty unless it is certain that Restate has not changed the same fields since the good value. */
+/**
+ * The JSON patch that undoes an edit. It is empty unless all nodes still run as they did with the good value, or the log servers confirm
+ * that value. It is also empty if Restate may have changed the same fields since.
+ */
 export const undoPatch = (
   edit: MetadataEdit,
   now: TypedMetadata,
   { order = [], tails }: Circumstances,
 ): Patch => {
-  const { good } = edit
+  const { good, witnesses, undone } = edit
+  const hasNoneStarted = witnesses?.started === 'none'
+  const mayBeConfirmed = witnesses?.started === 'some' && good.kind === 'logs'
+  // After another edit was undone, the good value would bring that edit back.
+  if (undone !== undefined || !(hasNoneStarted || mayBeConfirmed)) return []
   const changed = new Set(changesOfEdit(edit, now).map(({ subject }) => subject.id))
   if (good.kind === 'partition-table') return fitting([forTable(good.value)])
   if (good.kind === 'nodes-configuration' && now.kind === good.kind)
     return forNames(good.value, now.value, changed, order)
   if (good.kind !== 'logs' || now.kind !== good.kind) return []
-  const isOnlyWrite = now.value.version === good.value.version + 1
+  const isOnlyWrite = hasNoneStarted && now.value.version === good.value.version + 1
   const logs = good.value.logs.filter((log) => changed.has(String(log.id)) && !log.chain.some(isLossy))
   return fitting(
     logs.map((log) => {
@@ -42,17 +49,21 @@ export const undoPatch = (
       // Restate creates a removed log again within seconds, and its replicas then mark themselves as broken on disk.
       if (stored === undefined || !order.includes(log.id)) return []
       const path = `/logs/${order.indexOf(log.id)}/1/chain`
-      return isOnlyWrite || isStillCurrent(log, stored, tails)
-        ? forChain(log.chain, stored, path)
-        : forNodesets(log.chain, stored, path)
+      return isOnlyWrite || isStillCurrent(log, stored, tails) ? forChain(log.chain, stored, path) : []
     }),
   )
 }
 
 /** The next run prints the patches that do not fit. */
 const fitting = (patches: readonly Patch[]): Patch => {
+  const operations: PatchOperation[] = []
   let length = 0
-  return patches.filter((patch) => (length += toExactJson(patch).length) <= maxLength).flat()
+  for (const patch of patches) {
+    length += toExactJson(patch).length
+    if (length > maxLength) break
+    operations.push(...patch)
+  }
+  return operations
 }
 
 const forTable = ({ partitions }: PartitionTable): Patch => [
@@ -121,19 +132,6 @@ const forChain = (chain: readonly Segment[], stored: readonly Segment[], path: s
       .slice(kept)
       .map((segment): PatchOperation => ({ op: 'add', path: `${path}/-`, value: storedForm(segment) })),
   ]
-}
-
-/** Keeps later segments. A sequencer writes to the nodeset that it has started with, so the same sequencer shows where the records are. */
-const forNodesets = (chain: readonly Segment[], stored: readonly Segment[], path: string): Patch => {
-  const withoutNodeset = (segment?: Segment): string =>
-    JSON.stringify({ ...segment, loglet: { ...segment?.loglet, nodeset: [] } })
-  if (chain.some((segment, position) => withoutNodeset(segment) !== withoutNodeset(stored[position])))
-    return []
-  return chain.map(({ loglet }, position) => ({
-    op: 'add',
-    path: `${path}/${position}/1/params`,
-    value: paramsOf(loglet),
-  }))
 }
 
 /** Without the optional time of its creation, which a snapshot has only in milliseconds. */

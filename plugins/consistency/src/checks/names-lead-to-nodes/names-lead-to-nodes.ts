@@ -1,5 +1,5 @@
-import { compareText, defineCheck, facts, list, nodeKey, restatectl } from '@restate-preflight/core'
-import type { NodesConfiguration } from '@restate-preflight/core/model'
+import { compareText, defineCheck, facts, list, nodeKey } from '@restate-preflight/core'
+import { correctByHand, keepRunning } from '../../repairs.ts'
 
 export const namesLeadToNodes = defineCheck({
   id: 'consistency/names-lead-to-nodes',
@@ -15,14 +15,7 @@ export const namesLeadToNodes = defineCheck({
       details: '{differences}.',
       impact:
         'A node finds its own entry by its name when it starts. With a wrong entry, it registers as a different node, or as a new one.',
-      fix: [
-        { text: 'Do not restart any node.', dangerous: true },
-        {
-          text: 'Correct name_lookup in nodes_config, which was probably edited by hand. The command applies the change immediately, even with --dry-run:',
-          command: restatectl('metadata', 'patch', '--key', 'nodes_config', '--patch', '{patch}'),
-          dangerous: true,
-        },
-      ],
+      fix: [keepRunning, correctByHand('consistency/names-lead-to-nodes')],
     },
   },
   run({ target, facts, nameOf, report }) {
@@ -41,25 +34,10 @@ export const namesLeadToNodes = defineCheck({
     const ids = nodes.filter(({ name }) => all.includes(name)).map(({ id }) => nodeKey(id))
     report(
       'lookup-differs',
-      { names: all, differences, patch: patchFor(wrong, nameLookup, owners) },
+      { names: all, differences },
       { targets: [target, ...ids.map((id) => ({ kind: 'node' as const, id }))], magnitude: all.length },
     )
   },
 })
-
-/** The JSON patch that corrects these names in `name_lookup`. */
-const patchFor = (
-  names: readonly string[],
-  lookup: NodesConfiguration['nameLookup'],
-  owners: ReadonlyMap<string, number>,
-): string =>
-  JSON.stringify(
-    names.map((name) => {
-      const path = `/name_lookup/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`
-      const value = owners.get(name)
-      if (value === undefined) return { op: 'remove', path }
-      return { op: lookup[name] === undefined ? 'add' : 'replace', path, value }
-    }),
-  ).replaceAll("'", String.raw`\u0027`)
 
 const keyOf = (id: number | undefined): string => (id === undefined ? 'no node' : nodeKey(id))

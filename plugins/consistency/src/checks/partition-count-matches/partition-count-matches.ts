@@ -1,6 +1,7 @@
 import { defineCheck, facts, type Cause, restatectl } from '@restate-preflight/core'
 import type { Partition } from '@restate-preflight/core/model'
 import { faultsOf } from '../key-space-covered-once/key-space-covered-once.ts'
+import { correctByHand, keepRunning } from '../../repairs.ts'
 
 export const partitionCountMatches = defineCheck({
   id: 'consistency/partition-count-matches',
@@ -18,11 +19,7 @@ export const partitionCountMatches = defineCheck({
           text: 'Check the table, which was probably edited by hand:',
           command: restatectl('metadata', 'get', '--key', 'partition_table'),
         },
-        {
-          text: 'If no partition is missing, correct num_partitions. The command applies the change immediately, even with --dry-run:',
-          command: restatectl('metadata', 'patch', '--key', 'partition_table', '--patch', '{patch}'),
-          dangerous: true,
-        },
+        correctByHand('consistency/partition-count-matches'),
       ],
     },
     'id-repeated': {
@@ -30,14 +27,7 @@ export const partitionCountMatches = defineCheck({
       summary: '{ids|Partition|Partitions} {ids} {ids|is|are} in the partition table more than once',
       details: 'The table has {found} entries. IDs with several entries: {ids}.',
       impact: 'Nodes use only one of the entries. The keys of the other entries belong to no partition.',
-      fix: [
-        { text: 'Do not restart any node.', dangerous: true },
-        {
-          text: 'Correct the table. For <PATCH>, use a JSON patch in quotes. The command applies the change immediately, even with --dry-run:',
-          command: restatectl('metadata', 'patch', '--key', 'partition_table', '--patch', '<PATCH>'),
-          dangerous: true,
-        },
-      ],
+      fix: [keepRunning, correctByHand('consistency/partition-count-matches')],
     },
   },
   run({ facts, report }) {
@@ -53,8 +43,7 @@ export const partitionCountMatches = defineCheck({
     if (numPartitions !== null && numPartitions !== found) {
       // A lost partition also leaves a gap in the keys.
       const follows = numPartitions > found ? gapsIn(partitions) : []
-      const patch = JSON.stringify([{ op: 'replace', path: '/num_partitions', value: found }])
-      report('count-differs', { counted: numPartitions, found, patch }, { follows })
+      report('count-differs', { counted: numPartitions, found }, { follows })
     }
   },
 })

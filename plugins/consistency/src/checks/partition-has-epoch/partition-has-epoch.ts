@@ -39,6 +39,7 @@ export const partitionHasEpoch = defineCheck({
       fix: [
         {
           text: 'Finish the upgrade, so that no node runs an older version. To show the versions:',
+          tasks: ['stop'],
           command: preflight('status', '-v'),
         },
         {

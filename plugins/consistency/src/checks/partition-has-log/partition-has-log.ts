@@ -12,6 +12,7 @@ import type { PartitionTable } from '@restate-preflight/core/model'
 import { isNotLocated } from '../../causes.ts'
 import { unlocatedServers } from '../../locations.ts'
 import { logsCannotBeReplicated, logShortfall } from '../../shortfall.ts'
+import { correctByHand } from '../../repairs.ts'
 
 export const partitionHasLog = defineCheck({
   id: 'consistency/partition-has-log',
@@ -49,11 +50,7 @@ export const partitionHasLog = defineCheck({
           text: 'Check the log_id of each partition. A partition without a log_id uses the log with its own ID:',
           command: restatectl('metadata', 'get', '--key', 'partition_table'),
         },
-        {
-          text: 'Correct the wrong log_id. For <PATCH>, use a JSON patch in quotes. The command applies the change immediately, even with --dry-run:',
-          command: restatectl('metadata', 'patch', '--key', 'partition_table', '--patch', '<PATCH>'),
-          dangerous: true,
-        },
+        correctByHand('consistency/partition-has-log'),
       ],
     },
   },

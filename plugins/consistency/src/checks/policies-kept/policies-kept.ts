@@ -22,6 +22,7 @@ export const policiesKept = defineCheck({
       fix: [
         {
           text: 'If no operator has unfrozen {partition|it|them}, one of the listed servers deleted the policy when it became the leader. Upgrade or stop these servers. To show their versions:',
+          tasks: ['stop'],
           command: preflight('status', '-v'),
         },
         {
@@ -39,6 +40,7 @@ export const policiesKept = defineCheck({
       fix: [
         {
           text: 'If no operator has removed it, one of the listed servers deleted the policy when it became the leader. Upgrade or stop these servers. To show their versions:',
+          tasks: ['stop'],
           command: preflight('status', '-v'),
         },
         {

@@ -83,7 +83,7 @@ export const replicasRun = defineCheck({
         'After a move, wait a few seconds, until the old copy stops.',
         {
           text: 'If this lasts, check the {nodes|log|logs} of {nodes}. A restart of the node stops the copy.',
-          tasks: ['read-log'],
+          tasks: ['stop', 'read-log'],
           on: '{nodes}',
         },
       ],

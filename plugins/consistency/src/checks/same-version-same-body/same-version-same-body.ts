@@ -6,11 +6,11 @@ import {
   list,
   type MetadataDigest,
   preflight,
-  restatectl,
 } from '@restate-preflight/core'
 import { isCachedKey } from '@restate-preflight/core/helpers'
 import { causesOfDifference } from '../../split-clusters.ts'
 import { undecoded } from '../../undecoded.ts'
+import { correctByHand } from '../../repairs.ts'
 
 /** The metadata that nodes return from their caches, with the name of the fact. */
 const caches = [
@@ -47,11 +47,7 @@ export const sameVersionSameBody = defineCheck({
           text: 'Compare the content in the caches of the nodes. For <NODE>, use the ID of each node:',
           command: preflight('metadata', 'get', '{key}', '--at', 'cached', '--node', '<NODE>'),
         },
-        {
-          text: 'Write the right content again. It gets a new version, which all nodes load. For <PATCH>, use a JSON patch in quotes. The command applies the change immediately, even with --dry-run:',
-          command: restatectl('metadata', 'patch', '--key', '{key}', '--patch', '<PATCH>'),
-          dangerous: true,
-        },
+        correctByHand('consistency/same-version-same-body'),
       ],
     },
   },

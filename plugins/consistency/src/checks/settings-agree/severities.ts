@@ -5,6 +5,8 @@ import type { SettingName } from '@restate-preflight/core/model'
 export const settingSeverities: { readonly [Name in SettingName]: Severity | null } = {
   // One node may have it: see provisioning/auto-provision-limited.
   'auto-provision': null,
+  // It only decides how soon a node notices a change.
+  'metadata-update-interval': null,
   // Nodes may have different amounts of memory.
   'process-total-memory-size': null,
   'rocksdb-total-memory-size': null,

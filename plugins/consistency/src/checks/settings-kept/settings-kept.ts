@@ -51,7 +51,7 @@ export const settingsKept = defineCheck({
     for (const setting of settingNames) {
       const [before, after] = [shown(settings, setting), shown(facts.settings, setting)]
       // The new version cannot ignore a setting that was not set.
-      if (before === 'not set' || before === after || isNewDefault(setting, before, after)) continue
+      if (settings[setting] == null || before === after || isNewDefault(setting, before, after)) continue
       report('changed', { node: target.id, setting, before, after, from, to }, { key: setting })
     }
   },
@@ -59,9 +59,10 @@ export const settingsKept = defineCheck({
 
 /** Redacted snapshots contain other names and URLs, so for these, only whether they are set is compared. */
 const shown = (settings: NodeSettings, name: SettingName): string => {
-  const value = settings[name] ?? 'not set'
+  const value = settings[name] ?? null
+  if (value === null) return 'not set'
   const isRedacted = name === 'cluster-name' || settingKinds[name] === 'place'
-  return isRedacted && value !== 'not set' ? 'set' : value
+  return isRedacted ? 'set' : value
 }
 
 const changes = releases.flatMap(({ settings = [] }) => settings)

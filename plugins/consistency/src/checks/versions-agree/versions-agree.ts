@@ -27,6 +27,7 @@ export const versionsAgree = defineCheck({
       fix: [
         {
           text: 'Upgrade the remaining nodes one at a time. To show the order:',
+          tasks: ['stop'],
           command: preflight('plan', 'upgrade', '--to', '{newest}'),
         },
       ],
@@ -35,7 +36,7 @@ export const versionsAgree = defineCheck({
       summary: '{node} {node|runs|run} a version of Restate before 1.6',
       details: 'Such versions are not supported, and do not register their number. {versions}.',
       impact: 'Results about {node} can be wrong, and upgrades cannot be judged.',
-      fix: ['Upgrade {node} to 1.6, one minor version at a time.'],
+      fix: [{ text: 'Upgrade {node} to 1.6, one minor version at a time.', tasks: ['stop'] }],
     },
     'minor-skipped': {
       summary: 'Restate {oldest} and {newest} are not supported in the same cluster',
@@ -43,7 +44,10 @@ export const versionsAgree = defineCheck({
       impact:
         'Restate only supports two consecutive minor versions in a cluster. Nodes with {oldest} may not be able to run partitions that {newest} has led, and can delete metadata that they do not know.',
       fix: [
-        'Upgrade the oldest nodes now, one minor version at a time. A node that skips one cannot read its data.',
+        {
+          text: 'Upgrade the oldest nodes now, one minor version at a time. A node that skips one cannot read its data.',
+          tasks: ['stop'],
+        },
         {
           text: 'After each node, wait until the cluster serves:',
           command: preflight('wait', '--for', 'serving'),

@@ -4,6 +4,7 @@ import { checkTester } from '@restate-preflight/testkit/vitest'
 import { after } from '../../../test/compared.ts'
 import { storedAt } from '../../../test/deployed.ts'
 import { versionsNeverFall } from './versions-never-fall.ts'
+import { aged, readAfter, runs } from '../../../test/runs.ts'
 
 const stored = (changes: Partial<MetadataDigest>, key = 'bifrost_config') =>
   clusterBuilder().change(facts.stored, (digest) => (digest === null ? null : { ...digest, ...changes }), key)
@@ -13,8 +14,22 @@ const deployed = (version: number | null) =>
 
 const at = (version: number) => stored({ version, bodyVersion: version })
 
+const restored = [at(9), readAfter(600, aged(at(6), 60))] as const
+const wentBack = [
+  {
+    message: 'went-back' as const,
+    targets: ['bifrost_config'],
+    data: { losses: 'Lower versions: bifrost_config 9 → 6' },
+  },
+]
+
 checkTester(versionsNeverFall, {
   passes: [
+    {
+      name: 'a restore that was first reported a day ago',
+      snapshot: runs(...restored, readAfter(87_000, aged(at(7), 86_460))),
+    },
+    { name: 'a restart of all nodes', snapshot: runs(at(9), readAfter(600, aged(at(9), 60))) },
     { name: 'unchanged versions', snapshot: after(clusterBuilder(), clusterBuilder()) },
     { name: 'a version that increased', snapshot: after(clusterBuilder(), at(9)) },
     { name: 'the first deployment', snapshot: after(deployed(null), deployed(1)) },
@@ -24,6 +39,34 @@ checkTester(versionsNeverFall, {
     },
   ],
   finds: [
+    { name: 'a restore', snapshot: runs(...restored), findings: wentBack },
+    {
+      name: 'it until the day has passed, also after the version has caught up',
+      snapshot: runs(...restored, readAfter(86_900, aged(at(12), 86_360))),
+      findings: wentBack,
+    },
+    {
+      name: 'it after a run that saw the new processes, but could not read the key',
+      snapshot: runs(
+        at(9),
+        readAfter(550, aged(at(6), 10).lose(facts.stored, 'bifrost_config', 'RP4011')),
+        restored[1],
+      ),
+      findings: wentBack,
+    },
+    {
+      name: 'a restore that 0.1.6 has recorded, because no node has the version',
+      snapshot: runs(
+        after(at(9), at(6), { metadata: { versions: { bifrost_config: 9 }, features: null, policies: {} } }),
+        at(6),
+      ),
+      findings: wentBack,
+    },
+    {
+      name: 'a lower version, not a restore, while one process still runs',
+      snapshot: runs(at(9), aged(at(6), 60, ['N1', 'N2'])),
+      findings: [{ message: 'version-fell', targets: ['bifrost_config'] }],
+    },
     {
       name: 'a version that decreased, with the node through which it was read',
       snapshot: after(at(9), clusterBuilder()),

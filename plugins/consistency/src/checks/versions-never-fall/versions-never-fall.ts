@@ -1,11 +1,15 @@
 import { defineCheck, facts, restatectl } from '@restate-preflight/core'
 import { cachedKeys, isCachedKey } from '@restate-preflight/core/helpers'
+import { parseEpochKey } from '@restate-preflight/core/model'
 import { envelopeIsWrong, epochIsLost, storeIsBehind } from '../../causes.ts'
 import { isOtherCluster } from '../../other-cluster.ts'
 import { keepRunning, raiseVersion } from '../../repairs.ts'
+import { describeSetback, stepsToAccept, wentBack } from '../../setback.ts'
+
+const id = 'consistency/versions-never-fall'
 
 export const versionsNeverFall = defineCheck({
-  id: 'consistency/versions-never-fall',
+  id,
   should: 'no metadata key has a lower version than in the earlier snapshot',
   tags: ['metadata'],
   severity: 'critical',
@@ -36,6 +40,7 @@ export const versionsNeverFall = defineCheck({
         },
       ],
     },
+    'went-back': wentBack,
     'key-gone': {
       keepNodesRunning: true,
       summary: '{key} {key|is|are} missing from the metadata store',
@@ -50,12 +55,19 @@ export const versionsNeverFall = defineCheck({
       ],
     },
   },
-  run({ target, look, available, facts, report, notApplicable }) {
+  run({ target, look, available, facts, nameOf, report, notApplicable }) {
     const given = look('earlier')
     if (given.status === 'unavailable') return notApplicable('there is no earlier snapshot')
-    const { metadata, takenAt: earlierAt } = given.value
+    const { metadata, setbacks = [], takenAt: earlierAt } = given.value
     const key = target.id
+    // The first key stands for all, so that a restore is one finding.
+    const own = setbacks.filter(({ fallen }) => fallen[0]?.key === key)
+    for (const setback of own) {
+      const fix = stepsToAccept(id, key, setback.seenAt)
+      report('went-back', describeSetback(setback, nameOf), { key: setback.seenAt, fix })
+    }
     const before = metadata?.versions[key]
+    if (own.length > 0 && (before === undefined || look('stored').status === 'unavailable')) return
     if (before === undefined) return notApplicable('the earlier snapshot does not have the key')
     if (isOtherCluster(given.value, facts.register.clusterFingerprint))
       return notApplicable('the earlier snapshot is of another cluster')
@@ -75,10 +87,12 @@ export const versionsNeverFall = defineCheck({
     // If the value itself is not older, only the version of its entry is wrong.
     if ((stored.bodyVersion ?? 0) >= before)
       return report('version-fell', { ...data, after }, { magnitude, follows: [envelopeIsWrong(key)] })
+    const partition = stored.failure === null ? parseEpochKey(key) : null
+    if (partition === null) return report('version-fell', { ...data, after }, { magnitude, follows })
+    const causes = follows.length === 0 ? [epochIsLost(partition)] : follows
+    const started = metadata?.sightings?.find(({ keys }) => keys.includes(key))?.witnesses.started
     // Other checks compare the epoch itself, so a higher version hides nothing.
-    const isEpoch = key.startsWith('pp_epoch_') && stored.failure === null
-    const causes = isEpoch && follows.length === 0 ? [epochIsLost(key.slice('pp_epoch_'.length))] : follows
-    const fix = [keepRunning, raiseVersion(key, after, before)]
-    report('version-fell', { ...data, after }, { magnitude, follows: causes, ...(isEpoch && { fix }) })
+    const repair = started === 'none' ? { fix: [keepRunning, raiseVersion(key, after, before)] } : {}
+    report('version-fell', { ...data, after }, { magnitude, follows: causes, ...repair })
   },
 })

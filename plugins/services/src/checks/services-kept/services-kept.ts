@@ -1,4 +1,4 @@
-import { counted, defineCheck, facts } from '@restate-preflight/core'
+import { type Cause, counted, defineCheck, facts } from '@restate-preflight/core'
 import { restate } from '@restate-preflight/core/helpers'
 
 const details = 'At {seenAt}, it had {services}, such as {example}.'
@@ -23,7 +23,7 @@ export const servicesKept = defineCheck({
       details: `${details} Now it has no services and no calls.`,
       impact: 'Every call gets HTTP 404. If the server has lost its data, all state and timers are gone too.',
       fix: [
-        'Check that the address leads to the same server, and that its data directory is on a volume. If the data still exists, start the server with it.',
+        'Check that the address leads to the same server, and that its data directory is on a volume. If the data still exists, start the server with it, and with the same `node-name` as before.',
         { ...registerAgain, text: 'Otherwise, register each deployment again. Use its address for <URL>:' },
       ],
     },
@@ -46,7 +46,13 @@ export const servicesKept = defineCheck({
       services: counted(before.count, 'service'),
       example: before.example,
     }
-    if (invocations.now === undefined) report('gone', data)
-    else report('removed', data, { severity: 'medium' })
+    const setbacks = earlier.status === 'collected' ? (earlier.value.setbacks ?? []) : []
+    const restore = setbacks.find(({ fallen }) => fallen.some(({ key }) => key === 'schema_registry'))
+    const follows = (restore?.fallen.slice(0, 1) ?? []).map(({ key }): Cause => ({
+      check: 'consistency/versions-never-fall',
+      target: { kind: 'metadata-key', id: key },
+    }))
+    if (invocations.now === undefined) report('gone', data, { follows })
+    else report('removed', data, { severity: 'medium', follows })
   },
 })
