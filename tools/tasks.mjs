@@ -59,7 +59,8 @@ const proofs = {
     command: `${source} proofs/manifests.ts`,
   },
   metadata: {
-    about: 'edits the metadata of a cluster, and compares the audit with what a restart does (needs etcd)',
+    about:
+      'edits metadata and restores backups, pastes what the audit prints, and restarts (needs etcd and BusyBox)',
     needs: ['cli'],
     command: `${source} proofs/metadata.ts`,
   },

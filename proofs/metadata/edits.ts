@@ -31,6 +31,10 @@ export interface Edit {
   readonly isInEtcd?: true
   /** Whether the edit comes before the first recorded audit. */
   readonly hasNoHistory?: true
+  /** Another write between the audit and its repair. */
+  readonly interfere?: Make
+  /** The nodes that restart between the edit and the audit. */
+  readonly restarted?: 'one' | 'all'
 }
 
 /** With a new version, as restatectl writes it. */
@@ -115,6 +119,11 @@ const sealBelowTail: Make = async (stage) => {
   await stage.restatectl('logs', 'forced-seal', '0', String(baseLsn + 2))
 }
 
+const deployThrice: Edit['prepare'] = async (stage, backup) => {
+  for (let count = 0; count < 3; count++) await stage.deploy()
+  return backup
+}
+
 const isRepairable = true
 const lostSegment = /bifrost_config.*segment/
 const undecodable = /pp_epoch_0 in the metadata store cannot be read/
@@ -162,7 +171,6 @@ export const edits: Readonly<Record<string, Edit>> = {
   'swapped-names': {
     make: replace('nodes_config', /"n[12]":/g, (name) => (name === '"n1":' ? '"n2":' : '"n1":')),
     cause: /maps node names/,
-    isRepairable,
   },
   'rounded-fingerprint': {
     make: replace('nodes_config', /(?<="cluster_fingerprint": )\d+/, (all) => `${all.slice(0, -5)}00000`),
@@ -215,6 +223,22 @@ export const edits: Readonly<Record<string, Edit>> = {
     isRepairable,
   },
   'garbled-rules': { make: garble('rule_book'), cause: /rule_book/ },
+
+  'registry-written-meanwhile': {
+    prepare: deployThrice,
+    make: remove('schema_registry'),
+    interfere: writeBack('schema_registry'),
+    cause: /newer metadata.*schema_registry/,
+    isRepairable,
+  },
+  'table-written-meanwhile': {
+    make: set('partition_table', '/partitions/0/1/log_id', 7),
+    interfere: set('partition_table', '/note', 'edited'),
+    cause: /log 0 → 7/,
+    isRepairable,
+  },
+  'repartitioned-and-restarted': { make: repartition, restarted: 'all', cause: /partition_table.*range/ },
+  'repartitioned-and-one-restarted': { make: repartition, restarted: 'one', cause: /partition_table.*range/ },
 
   'round-trip': { make: roundTrip },
   'unknown-field-in-nodes': { make: set('nodes_config', '/note', 'edited') },

@@ -1,9 +1,14 @@
+import { randomUUID } from 'node:crypto'
 import { rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { failed, type LocalCluster, type LocalNode } from '@restate-preflight/local-cluster'
-import { within } from '@restate-preflight/local-cluster/harness'
+import {
+  type EtcdServer,
+  registerService,
+  serveCounter,
+  within,
+} from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
-import type { Etcd } from './etcd.ts'
 
 /** Enough objects that each partition has some, and that some move if a range changes. */
 const objects = Array.from({ length: 18 }, (_, index) => `object-${index}`)
@@ -13,18 +18,19 @@ const patienceMs = 30_000
 /** The disks of all nodes at one moment, and the value of the counters then. */
 export interface Image {
   readonly name: string
-  readonly count: number
+  readonly counts: ReadonlyMap<string, number>
   readonly restoreEtcd: (() => Promise<void>) | undefined
 }
 
 /** A cluster with counters that can go back to an earlier state, which is much faster than provisioning a new cluster. */
-export class Stage {
+export class Stage implements AsyncDisposable {
   readonly cluster: LocalCluster
   readonly folder: string
-  readonly #etcd: Etcd | undefined
-  #count = 0
+  readonly #services = new AsyncDisposableStack()
+  readonly #etcd: EtcdServer | undefined
+  #counts: ReadonlyMap<string, number> = new Map(objects.map((object) => [object, 0]))
 
-  constructor(cluster: LocalCluster, folder: string, etcd?: Etcd) {
+  constructor(cluster: LocalCluster, folder: string, etcd?: EtcdServer) {
     this.#etcd = etcd
     this.cluster = cluster
     this.folder = folder
@@ -33,28 +39,32 @@ export class Stage {
   /** Adds 1 to each counter. Returns what went wrong for the callers; null if nothing did. */
   async call(timeoutMs = patienceMs): Promise<string | null> {
     const { nodes } = this.cluster
-    const expected = ++this.#count
+    const before = this.#counts
+    const round = randomUUID()
     const counts = new Map<string, number>()
     const exited = () => nodes.filter(({ running }) => !running).map(({ name }) => name)
     const callOpen = async (object: string, index: number): Promise<void> => {
       const node = nodes[index % nodes.length]
-      const count = node === undefined || counts.has(object) ? null : await add(node, object, expected)
+      const count = node === undefined || counts.has(object) ? null : await add(node, object, round)
       if (count !== null) counts.set(object, count)
     }
     await within(timeoutMs, async () => {
       await Promise.all(objects.map(callOpen))
       return counts.size === objects.length || exited().length > 0
     })
-    const wrong = counts.values().find((count) => count !== expected)
+    this.#counts = counts
     if (exited().length > 0) return `${exited().join(', ')} exited`
-    if (wrong !== undefined) return `a counter is ${wrong} instead of ${expected}`
+    for (const [object, count] of counts) {
+      const last = before.get(object)
+      if (last !== undefined && count !== last + 1) return `a counter is ${count} instead of ${last + 1}`
+    }
     return counts.size < objects.length ? `${objects.length - counts.size} calls fail or hang` : null
   }
 
   /** Calls a cluster that has to be healthy. */
   async mustCall(): Promise<void> {
     const harm = await this.call(4 * patienceMs)
-    if (harm !== null) throw new Error(`before any edit, ${harm}`)
+    if (harm !== null) throw new Error(`on a cluster that should work, ${harm}`)
   }
 
   /** Copies the disks as a crash would leave them. The nodes keep their memory. */
@@ -64,7 +74,7 @@ export class Stage {
     await Promise.all(this.cluster.nodes.map((node) => copy(diskOf(node), this.#copyOf(node, name))))
     const restoreEtcd = await this.#etcd?.backUp()
     await Promise.all(running.map((node) => node.resume()))
-    return { name, count: this.#count, restoreEtcd }
+    return { name, counts: this.#counts, restoreEtcd }
   }
 
   /** Kills all nodes and starts them again, from an image if one is given. `call` shows whether that worked. */
@@ -74,9 +84,38 @@ export class Stage {
     if (image !== undefined) {
       await Promise.all(nodes.map((node) => copy(this.#copyOf(node, image.name), diskOf(node))))
       await image.restoreEtcd?.()
-      this.#count = image.count
+      this.#counts = image.counts
     }
     await Promise.allSettled(nodes.map((node) => node.start({ timeoutMs: patienceMs })))
+  }
+
+  /** Registers the counter at a new endpoint. */
+  async deploy(): Promise<void> {
+    await registerService(this.cluster.node('n1').adminUrl, this.#services.use(await serveCounter()))
+  }
+
+  /** The IDs of the deployments that the Admin API lists. */
+  async deployments(): Promise<string> {
+    const response = await fetch(`${this.cluster.node('n1').adminUrl}/deployments`, {
+      signal: AbortSignal.timeout(patienceMs),
+    })
+    const { deployments } = (await response.json()) as { deployments: { id: string }[] }
+    return deployments
+      .map(({ id }) => id)
+      .sort()
+      .join()
+  }
+
+  /** Provisions the cluster, and makes its first calls. */
+  async open(): Promise<void> {
+    await this.cluster.provision({ partitions: 2 })
+    await this.cluster.waitUntilServing({ settled: false })
+    await this.deploy()
+    await this.mustCall()
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#services.disposeAsync()
   }
 
   async restatectl(...args: readonly string[]): Promise<string> {
@@ -101,11 +140,11 @@ export class Stage {
 }
 
 /** The idempotency key makes a repeated call count once. */
-const add = async ({ ingressUrl }: LocalNode, object: string, round: number): Promise<number | null> => {
+const add = async ({ ingressUrl }: LocalNode, object: string, round: string): Promise<number | null> => {
   try {
     const response = await fetch(`${ingressUrl}/Counter/${object}/add`, {
       method: 'POST',
-      headers: { 'idempotency-key': `round-${round}` },
+      headers: { 'idempotency-key': round },
       signal: AbortSignal.timeout(2_000),
     })
     const text = await response.text()

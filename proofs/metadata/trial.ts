@@ -1,14 +1,12 @@
-import { mkdir, readFile } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Finding } from '@restate-preflight/core'
 import { isCounted } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
-import { restatectlBinary } from '@restate-preflight/local-cluster'
-import { cliPath, runCli } from '@restate-preflight/local-cluster/harness'
-import { execa } from 'execa'
+import { runCli } from '@restate-preflight/local-cluster/harness'
 import type { Backup, Edit } from './edits.ts'
 import type { Stage } from './stage.ts'
+import { changesIn, Operator, outlastCaution } from './operator.ts'
 
 /** What an edit did, and what the audit reported before the restart. */
 export interface Trial {
@@ -26,16 +24,18 @@ const maxRepairs = 4
 
 /** Edits a healthy cluster and audits it. Then restarts it twice: after the printed repair, and from its disks before that repair. */
 export const tryEdit = async (stage: Stage, backup: Backup, name: string, edit: Edit): Promise<Trial> => {
-  const folder = join(stage.folder, name)
-  await mkdir(folder)
+  const operator = await Operator.inFolder(join(stage.folder, name))
+  const { folder } = operator
   await stage.cluster.waitUntilServing({ stableForMs: 1_000 })
   await stage.mustCall()
   const saved = (await edit.prepare?.(stage, backup)) ?? backup
-  if (edit.hasNoHistory !== true) await audit(stage, folder, 'before', '--confirm', 'off')
+  if (edit.hasNoHistory !== true) await operator.audit(stage, 'before', { flags: ['--confirm', 'off'] })
+  const deployments = await stage.deployments()
   await edit.make(stage, saved)
   // A scheduled audit comes after the nodes have loaded the edited value.
   await delay(1_500)
-  const report = await audit(stage, folder, 'edited')
+  if (edit.restarted !== undefined) return auditAfterRestart(stage, operator, edit)
+  const report = await operator.audit(stage, 'edited')
   const found = report.findings.filter(isCounted)
   const mistakes: string[] = []
   if (edit.cause === undefined && found.some(isAlarm)) mistakes.push('a false alarm')
@@ -44,10 +44,13 @@ export const tryEdit = async (stage: Stage, backup: Backup, name: string, edit: 
     if (exitCode !== 4 && exitCode !== 5) mistakes.push(`can-i restart exits with ${exitCode}`)
     if (found[0]?.keepNodesRunning !== true) mistakes.push('the danger is not the first finding')
   }
-  const isRepaired = repairIn(report).length > 0
+  const isRepaired = changesIn(report).length > 0
   if (isRepaired) {
     const damaged = await stage.save('damaged')
-    mistakes.push(...(await repair(stage, folder, report)))
+    await edit.interfere?.(stage, saved)
+    mistakes.push(...(await repair(stage, operator, report)))
+    if (mistakes.length === 0 && (await stage.deployments()) !== deployments)
+      mistakes.push('after the repair, deployments are lost')
     await stage.restart(damaged)
   } else {
     if (edit.isRepairable === true) mistakes.push('no repair is printed')
@@ -55,73 +58,54 @@ export const tryEdit = async (stage: Stage, backup: Backup, name: string, edit: 
   }
   const harm = await stage.call()
   if (harm !== null && report.gate.passed) mistakes.push('a harmful edit passes the audit')
+  return { ...summarize(report, edit.cause), harm, isRepaired, mistakes }
+}
+
+/** What a report has found. */
+export const summarize = (
+  report: Report,
+  cause: RegExp | undefined,
+): Pick<Trial, 'exitCode' | 'findings' | 'isNamed'> => {
+  const found = report.findings.filter(isCounted)
   return {
-    harm,
     exitCode: report.gate.exitCode,
     findings: found.map(({ check, message }) => `${check} ${message}`),
-    isNamed: found.some((finding) => edit.cause?.test(textOf(finding))),
-    isRepaired,
-    mistakes,
+    isNamed: found.some((finding) => cause?.test(textOf(finding))),
   }
 }
 
-/** Keeps the snapshot, the report and the screen under the name of the step. */
-const audit = async (
-  { cluster }: Stage,
-  folder: string,
-  step: string,
-  ...flags: readonly string[]
-): Promise<Report> => {
-  const { exitCode, stderr } = await runCli(
-    [
-      ...[
-        'check',
-        'audit',
-        '-s',
-        cluster.addresses[0] ?? '',
-        '--record',
-        '--history',
-        'history.db',
-        '--settle',
-        '0',
-      ],
-      ...[
-        '--save-snapshot',
-        `${step}.json`,
-        '-o',
-        `json=${step}.report.json`,
-        '-o',
-        `pretty=${step}.txt`,
-        ...flags,
-      ],
-    ],
-    { cwd: folder },
-  )
-  if (exitCode !== 0 && exitCode !== 1 && exitCode !== 3) throw new Error(`the audit failed: ${stderr}`)
-  return JSON.parse(await readFile(join(folder, `${step}.report.json`), 'utf8')) as Report
+/** Callers have gone on with the edited value, so the old one would lose their state once more. */
+const auditAfterRestart = async (
+  stage: Stage,
+  operator: Operator,
+  { restarted, cause }: Edit,
+): Promise<Trial> => {
+  if (restarted === 'all') await stage.restart()
+  else {
+    await stage.cluster.node('n3').kill()
+    await stage.cluster.node('n3').start()
+  }
+  const [harm] = await Promise.all([stage.call(), outlastCaution()])
+  const report = await operator.audit(stage, 'edited')
+  const mistakes = [...(await operator.paste(report))]
+  if (report.gate.passed) mistakes.push('the edit passes the audit')
+  if (dangersIn(report).length > 0 === (restarted === 'all')) mistakes.push('the ban on restarts is wrong')
+  await stage.restart()
+  const later = await stage.call()
+  if (later !== null) mistakes.push(`after the printed steps, ${later}`)
+  return { ...summarize(report, cause), harm, isRepaired: false, mistakes }
 }
 
-/** Runs the printed commands until no finding forbids a restart, and restarts. Returns what went wrong. */
-const repair = async (stage: Stage, folder: string, first: Report): Promise<readonly string[]> => {
+/** Pastes each report twice, until no finding forbids a restart, and restarts. Returns what went wrong. */
+const repair = async (stage: Stage, operator: Operator, first: Report): Promise<readonly string[]> => {
   let report = first
-  for (let round = 1; round <= maxRepairs && repairIn(report).length > 0; round++) {
-    for (const command of repairIn(report)) {
-      const { failed, stderr } = await execa(
-        'sh',
-        ['-c', command.replace(/^restate-preflight /, 'node "$CLI" ')],
-        {
-          cwd: folder,
-          env: { PATH: `${dirname(restatectlBinary())}:${process.env['PATH']}`, CLI: cliPath, CI: 'true' },
-          reject: false,
-          timeout: 120_000,
-        },
-      )
-      // Restate has written the key since the audit. The step then changes nothing, and the advice is to check again.
-      if (stderr.includes('Version mismatch')) break
-      if (failed) return [`${command.slice(0, 200)} failed: ${stderr}`]
-    }
+  for (let round = 1; round <= maxRepairs && changesIn(report).length > 0; round++) {
+    const failures = await operator.paste(report)
+    if (failures.length > 0) return failures
+    // The second time may fail, but must do no harm.
+    await operator.paste(report)
     await delay(1_500)
-    report = await audit(stage, folder, `repair-${round}`)
+    report = await operator.audit(stage, `repair-${round}`)
     if (dangersIn(report).length === 0) break
   }
   await stage.restart()
@@ -131,14 +115,6 @@ const repair = async (stage: Stage, folder: string, first: Report): Promise<read
 
 const dangersIn = ({ findings }: Report): readonly string[] =>
   findings.filter((one) => isCounted(one) && one.keepNodesRunning).map(({ summary }) => summary)
-
-/** The complete commands of the first finding; none if they only read. */
-const repairIn = ({ findings }: Report): readonly string[] => {
-  const commands = (findings.find(isCounted)?.actions ?? [])
-    .flatMap(({ command, optional }) => (optional === true ? [] : (command ?? [])))
-    .filter((command) => !/<[A-Z]+>/.test(command))
-  return commands.filter((command) => / (put|patch|set|set-\S+|unfreeze) |-o restatectl/.test(command))
-}
 
 const isAlarm = ({ severity, keepNodesRunning }: Finding): boolean =>
   severity === 'critical' || keepNodesRunning === true

@@ -42,7 +42,7 @@ it.skipIf(etcd.skip)(
     const find = async (id: string, ...args: string[]) =>
       findingOf(await check(cluster.addresses.join(), { args: [id, ...args] }), id)
     expect(await askAndRegister(cluster, 'A', 500_000)).toEqual([0, 201])
-    const restore = await store.backUp()
+    const restore = await store.backUp('schema_registry')
     for (const name of ['B', 'C']) expect(await askAndRegister(cluster, name, 500_000)).toEqual([0, 201])
     expect(await askAndRegister(cluster, 'D', 100_000)).toEqual([5, 500])
     expect(await find('health/metadata-values-fit')).toMatchObject({

@@ -20,6 +20,7 @@ interface CliOptions {
   readonly timeout?: number
   readonly cancelSignal?: AbortSignal
   readonly cwd?: string
+  readonly env?: Readonly<Record<string, string>>
   readonly nodeFlags?: readonly string[]
 }
 
