@@ -52,7 +52,7 @@ describe('advice that can destroy data or prevent a repair', () => {
         dangerousStepsIn(readFileSync(join(root, file), 'utf8')).map((step) => ({ file, ...step })),
       )
     expect(steps.filter(({ isDeclared }) => !isDeclared)).toEqual([])
-    expect(steps.length).toBeGreaterThan(30)
+    expect(steps.length).toBeGreaterThan(20)
   })
 
   it.each([

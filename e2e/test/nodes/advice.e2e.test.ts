@@ -8,6 +8,7 @@ import {
 } from '@restate-preflight/local-cluster/harness'
 import { afterAll, beforeAll, describe, it } from 'vitest'
 import { fillQueue } from './fill-queue.ts'
+import { handEdits } from './hand-edits.ts'
 import { operatorOf } from '../../src/operator.ts'
 import { solve, type Round } from '../../src/solve.ts'
 import { stopAfterFailure } from '../../src/stop-after-failure.ts'
@@ -44,7 +45,8 @@ describe('the advice of a finding solves it', () => {
   })
 
   const node = (name: string) => cluster.node(name)
-  const { idOf, ctl, patch, replicasOf, outsiderOf, ledBy, restart } = operatorOf(() => cluster)
+  const { idOf, ctl, replicasOf, outsiderOf, ledBy, restart } = operatorOf(() => cluster)
+  const edits = handEdits(operatorOf(() => cluster))
   /** Has no effect until the node loses its data. */
   const eager = { RESTATE_AUTO_PROVISION: 'true' }
   const volume = () => join(node('n3').dataDir ?? '', 'log-store')
@@ -114,8 +116,7 @@ describe('the advice of a finding solves it', () => {
         {
           fault: 'num_partitions was edited by hand',
           finds: ['consistency/partition-count-matches count-differs'],
-          provoke: () => patch('partition_table', '/num_partitions', '25'),
-          byHand: { after: () => patch('partition_table', '/num_partitions', '24') },
+          ...edits.count,
         },
         {
           fault: 'A new node has wrong metadata addresses',
@@ -203,10 +204,7 @@ describe('the advice of a finding solves it', () => {
         {
           fault: 'The range of a partition was inverted by hand',
           finds: ['consistency/key-space-covered-once inverted-range'],
-          provoke: () => patch('partition_table', '/partitions/1/1/key_range/end', '5'),
-          byHand: {
-            after: () => patch('partition_table', '/partitions/1/1/key_range/end', '1537228672809129301'),
-          },
+          ...edits.rangeEnd('5'),
         },
         {
           fault: 'A node hangs',
@@ -240,18 +238,12 @@ describe('the advice of a finding solves it', () => {
         {
           fault: 'The range of a partition was shortened by hand',
           finds: ['consistency/key-space-covered-once gap'],
-          provoke: () => patch('partition_table', '/partitions/1/1/key_range/end', '1000000000000000000'),
-          byHand: {
-            after: () => patch('partition_table', '/partitions/1/1/key_range/end', '1537228672809129301'),
-          },
+          ...edits.rangeEnd('1000000000000000000'),
         },
         {
           fault: 'A node name was mapped to another node by hand',
           finds: ['consistency/names-lead-to-nodes lookup-differs'],
-          provoke: async () => patch('nodes_config', '/name_lookup/n1', (await idOf('n2')).slice(1)),
-          byHand: {
-            after: async () => patch('nodes_config', '/name_lookup/n1', (await idOf('n1')).slice(1)),
-          },
+          ...edits.name,
         },
         {
           fault: 'A worker drains while the placement of a partition is frozen',
@@ -361,10 +353,7 @@ describe('the advice of a finding solves it', () => {
             'consistency/key-space-covered-once overlap',
             'consistency/cache-matches-store value-refused',
           ],
-          provoke: () => patch('partition_table', '/partitions/1/1/key_range/end', '2000000000000000000'),
-          byHand: {
-            after: () => patch('partition_table', '/partitions/1/1/key_range/end', '1537228672809129301'),
-          },
+          ...edits.rangeEnd('2000000000000000000'),
         },
       ],
     },

@@ -140,3 +140,7 @@ it('sends a write to a node that has answered, although an unread node has fewer
   const completed = onSameCluster({ ...report, cluster }, {}, { addresses: [], addressMap: {}, tls: {} })
   expect(writesIn(completed)[0]?.command).toContain(`restatectl -s ${report.cluster.nodes[0]?.address} `)
 })
+
+it('prints no write before its finding is confirmed', async () => {
+  expect(writesIn(await judge(cachedAhead(9).build()))).toEqual([])
+})

@@ -48,21 +48,13 @@ export const patchStep = (
     /['<]|\{(?=[A-Za-z])/g,
     (sign) => `\\u00${sign.charCodeAt(0).toString(16)}`,
   )
-  return {
-    text: `${text} The command applies the change immediately, even with --dry-run:`,
-    command: restatectl('metadata', 'patch', '--key', key, '--version', String(version), '--patch', json),
-    dangerous: true,
-    writes: key,
-  }
+  const command = restatectl(...patchWords(key, String(version), json))
+  return write(`${text} The command applies the change immediately, even with --dry-run:`, key, command)
 }
 
 /** Gives a key a higher version, and changes nothing else. */
-export const raiseVersion = (key: string, from: number, to: number): ActionText => ({
-  text: `Raise the version of ${key} to ${to}:`,
-  command: script(emptyPatches(key, from, to)),
-  dangerous: true,
-  writes: key,
-})
+export const raiseVersion = (key: string, from: number, to: number): ActionText =>
+  write(`Raise the version of ${key} to ${to}:`, key, script(emptyPatches(key, from, to)))
 
 /** The version of a key in the memory of all nodes; null if they differ, or if one of them did not answer. */
 export const agreedVersion = (
@@ -84,21 +76,38 @@ export const writeBack = (key: CachedKey, cached: number, stored: number): Actio
   // If this fails, it prints nothing, and restatectl refuses an empty document.
   const input = preflight('metadata', 'get', key, '--at', 'cached', '-o', 'restatectl', ...secrets)
   const put = ['metadata', 'put', '--key', key, '--version', String(stored), '-']
-  const write =
+  const command =
     stored + 1 < cached
       ? script(`restatectl ${put.join(' ')} "$@"`, emptyPatches(key, stored + 1, cached))
       : restatectl(...put)
-  return {
-    text: `Write ${key} back from the memory of the nodes:`,
-    command: { ...write, input, outputFile: '/dev/null' },
-    dangerous: true,
-    writes: key,
-  }
+  return write(`Write ${key} back from the memory of the nodes:`, key, {
+    ...command,
+    input,
+    outputFile: '/dev/null',
+  })
 }
+
+const write = (text: string, key: string, command: Command): ActionText => ({
+  text,
+  command,
+  dangerous: true,
+  writes: key,
+})
+
+const patchWords = (key: string, version: string, patch: string): readonly string[] => [
+  'metadata',
+  'patch',
+  '--key',
+  key,
+  '--version',
+  version,
+  '--patch',
+  patch,
+]
 
 /** restatectl cannot choose a version: each write adds 1. */
 const emptyPatches = (key: string, from: number, to: number): string =>
-  `for v in $(seq ${from} ${to - 1}); do restatectl metadata patch --key ${key} --version $v --patch "[]" "$@"; done`
+  `for v in $(seq ${from} ${to - 1}); do restatectl ${patchWords(key, '$v', '"[]"').join(' ')} "$@"; done`
 
 /**
  * Stops at the first failure, which `xargs` would not. After a failed write, a higher version would hide the damage. Reports append the
