@@ -104,7 +104,6 @@ describe('probes', () => {
     ['refuses a burst', (count) => (count === 2 ? 503 : 404), 0],
     ['still refuses because of the last burst', (count) => (count === 1 || count > 4 ? 404 : 503), 0],
     ['delays a burst', (count) => (count === 2 ? null : 404), 0],
-    ['has one dead backend of three', (count) => (count % 3 === 2 ? 503 : 404), 1],
     ['has one silent backend of three', (count) => (count % 3 === 2 ? null : 404), 1],
     ['refuses a burst in front of an outage', (count) => [200, 404, 503][count] ?? 504, 1],
   ])('are repeated slowly if a proxy %s', async (_, statusOf, failed) => {
@@ -116,6 +115,29 @@ describe('probes', () => {
     const { answered, unanswered } = await through(proxy.url)
     expect([answered?.length, unanswered?.length]).toEqual([2 - failed, failed])
   })
+
+  it.concurrent.each<[string, number, (count: number) => boolean, number, number, boolean]>([
+    ['only the greeting', 503, (count) => count === 0, 1, 4, false],
+    ['the end of a burst', 503, (count) => count === 2, 1, 8, false],
+    ['the end of a burst', 429, (count) => count >= 2, 1, 3, false],
+    ['a whole burst', 429, (count) => count === 1 || count === 2, 2, 4, false],
+    ['one request of three', 503, (count) => count % 3 === 2, 4, 12, true],
+    ['one request of five', 503, (count) => count % 5 === 2, 4, 18, true],
+  ])(
+    'keep the refusals of a proxy that refuses %s with %i',
+    { timeout: 60_000 },
+    async (_, status, refuses, count, requests, hasFailed) => {
+      let received = 0
+      using proxy = await serve((_request, response) => {
+        response.writeHead(refuses(received++) ? status : 404).end('invocation not found')
+      })
+      const snapshot = await collect({ ingress: { url: new URL(proxy.url) } })
+      expect(valueOf(snapshot, facts.probes)?.ingresses[0]?.refusals).toEqual({ status, count, requests })
+      expect(lifecycleOf(snapshot).outages.map(({ because }) => because)).toEqual(
+        hasFailed ? ['refused'] : [],
+      )
+    },
+  )
 
   it('show nothing about the cluster if the port is closed', async () => {
     const gone = await serve(answering(404))

@@ -8,7 +8,7 @@ import { endOfRun } from '../transport/session.ts'
 import type { Address } from '../address.ts'
 import type { IngressClient, IngressResponse } from './ingress-client.ts'
 import { invocationIdFor } from './invocation-id.ts'
-import { longestPauseMs, mayBeLimit, type Probe, repeatSlowly, type Result } from './slow-probes.ts'
+import { longestPauseMs, isLimit, mayBeLimit, type Probe, repeatSlowly, type Result } from './slow-probes.ts'
 
 /** An open ingress, and what all its requests share. */
 export interface Ingress {
@@ -17,6 +17,8 @@ export interface Ingress {
   readonly passage?: Passage<AbortSignal> | undefined
   /** Whether the user has named it. */
   readonly isConfigured?: boolean
+  /** Each request adds its response. */
+  readonly responses: IngressResponse[]
   readonly meter: Meter
   readonly signal: AbortSignal
 }
@@ -45,6 +47,15 @@ export const greet = async (ingress: Ingress): Promise<Results | null> => {
 
 /** The ports of the nodes are asked directly, so a refusal there is that of Restate. */
 const mayHaveProxy = ({ isConfigured = false }: Ingress): boolean => isConfigured
+
+/** What a proxy has refused in this read, which no later answer undoes. */
+export const refusalsOf = (ingress: Ingress): Pick<IngressProbes, 'refusals'> => {
+  const { responses } = ingress
+  const refusals = responses.filter(mayBeLimit)
+  const last = refusals.at(-1)
+  if (last?.kind !== 'response' || !mayHaveProxy(ingress)) return {}
+  return { refusals: { status: last.status, count: refusals.length, requests: responses.length } }
+}
 
 export const withoutResults = (error: ErrorRecord): Results => ({ answered: [], unanswered: [], error })
 
@@ -80,21 +91,14 @@ export const probeThrough = async (ingress: Ingress, keys: ReadonlyMap<number, b
       }),
     ),
   )
-  const mayQueue = burst.some(({ result }) => result === 'answered')
-  const doubtful = burst.filter(
-    ({ response }) => mayBeLimit(response) || (mayQueue && response.kind === 'silent'),
-  )
-  const repeated = await repeatSlowly(mayHaveProxy(ingress) ? doubtful : [], (pauseMs, id) =>
-    pause(ingress, pauseMs).then(() => probe(id)),
-  )
-  const results = burst.map((first) => repeated.get(first.id) ?? first)
+  const { probes: results, refusedWith } = mayHaveProxy(ingress)
+    ? await repeatSlowly(burst, (pauseMs, id) => pause(ingress, pauseMs).then(() => probe(id)))
+    : { probes: burst }
   // If some probes get through, the limit of a proxy may only have been reached by the others.
-  if (
-    results.length > 0 &&
-    results.every(({ response }) => response.kind === 'response' && response.status === tooManyRequests)
-  )
+  if (results.length > 0 && results.every(({ response }) => isLimit(response)))
     return refused(tooManyRequests)
   const idsWith = (wanted: Result) => results.filter(({ result }) => result === wanted).map(({ id }) => id)
+  if (refusedWith !== undefined) return { ...refused(refusedWith), answered: idsWith('answered') }
   const unclear = results.find(({ result }) => result === 'unclear')
   const cause = results.every(({ response }) => response.kind === 'response')
     ? undefined
@@ -120,8 +124,9 @@ export const notReached = ({ message }: ErrorRecord, { url }: Address): ErrorRec
 const pause = ({ signal }: Ingress, ms: number): Promise<void> =>
   delay(ms, undefined, { signal }).catch(() => undefined)
 
-const ask = async ({ client, meter }: Ingress, path: string): Promise<IngressResponse> => {
+const ask = async ({ client, meter, responses }: Ingress, path: string): Promise<IngressResponse> => {
   const response = await client.get(path)
+  responses.push(response)
   if (response.kind !== 'closed') meter.sent('local-read')
   if (response.kind === 'response') meter.received(response.body.length)
   return response

@@ -33,6 +33,7 @@ import {
   greet,
   notReached,
   probeThrough,
+  refusalsOf,
   type Ingress,
   type Results,
   withoutResults,
@@ -90,6 +91,7 @@ export const createProber = (options: ClusterOptions, now: () => Date): Prober =
             address: endpoint.address,
             passage: way,
             isConfigured: node === null,
+            responses: [],
             meter,
             signal,
           }
@@ -137,7 +139,7 @@ const probeAll = async (
         ingress === null || ids === undefined
           ? (each.results ?? { answered: [], unanswered: [], error: null })
           : await probeThrough(ingress, new Map(ids.map((id) => [id, keys.get(id) ?? 0n])))
-      return { node, address: ingress?.address.url ?? null, ...results }
+      return { node, address: ingress?.address.url ?? null, ...results, ...(ingress && refusalsOf(ingress)) }
     }),
   )
   const planned = new Set(through.flat())

@@ -32,14 +32,25 @@ export interface IngressProbes {
   readonly answered: readonly number[]
   /** IDs of the partitions that did not answer in time, or for which the ingress reported a failure. */
   readonly unanswered: readonly number[]
-  /** Set if it answered no probe, and refused requests with this HTTP status: 429, or one from 500. */
+  /** Set if it refused all requests, or kept refusing some at a slow pace, with this HTTP status: 429, or one from 500. */
   readonly refusedWith?: number
+  /** Set if the configured ingress refused requests with 429 or 503, even if it answered their repetitions. */
+  readonly refusals?: IngressRefusals
   /** Set if it accepts connections, but does not even answer the request for its health. */
   readonly isSilent?: true
   /** Only read if `ingress.request-size-limit` is 1 MiB or less. */
   readonly requests?: IngressCounts
   /** Why some or all probes have no result, for example a closed port; null if all have one. */
   readonly error: ErrorRecord | null
+}
+
+/** The requests of one read that an ingress has refused. */
+export interface IngressRefusals {
+  /** The HTTP status of the last refusal. */
+  readonly status: number
+  readonly count: number
+  /** All requests, including repetitions. */
+  readonly requests: number
 }
 
 /** What an ingress has counted since the start of its process. */

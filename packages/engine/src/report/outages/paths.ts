@@ -27,14 +27,15 @@ export const refusalWording = (
   outages: readonly Outage[],
   snapshot: Snapshot,
 ): Wording => {
-  const working =
-    valueOf(snapshot, facts.probes)?.ingresses.filter(({ answered }) => answered.length > 0) ?? []
+  const { ingresses = [] } = valueOf(snapshot, facts.probes) ?? {}
+  const answering = ingresses.filter(({ answered }) => answered.length > 0)
+  const working = answering.filter(({ refusedWith }) => refusedWith === undefined)
   return {
     problem,
     effect: [
       ...outages.slice(1, 3).map((other) => `Also, ${other.problem}.`),
       working.length === 0
-        ? 'No ingress that was tried accepts calls.'
+        ? `No ingress that was tried accepts ${answering.length > 0 ? 'all ' : ''}calls.`
         : `Calls through ${ingressNames(working, snapshot)} are accepted.`,
     ].join(' '),
     nodes: outages.flatMap(({ nodes }) => nodes),

@@ -28,11 +28,15 @@ export const examineCalls = ({ snapshot, lifecycle: { outages } }: Observations)
   const total = valueOf(snapshot, facts.partitionTable)?.partitions.length
   const lost = lostRequestsText(fact.value, snapshot)
   const leftOut = [leftOutOf(fact.value, snapshot), ...lost].join(' ').trim()
+  const refusals = tried.find((ingress) => ingress.refusals !== undefined)?.refusals
   return {
     scope: {
       status: 'examined',
       ...(leftOut !== '' && { leftOut }),
       ...(lost.length > 0 && { isInDoubt: true }),
+      ...(refusals !== undefined && {
+        refusals: `the configured ingress refused ${refusals.count} of ${refusals.requests} probes with HTTP ${refusals.status}`,
+      }),
     },
     summary: summaryOf(tried.filter(hasResults), total),
   }

@@ -19,6 +19,8 @@ export type ScopePart =
       readonly leftOut?: string
       /** Set if what was left out may be failing, so that the part is not known to work. */
       readonly isInDoubt?: true
+      /** Set for `calls` if the configured ingress has refused probes, as a clause with their number and status. */
+      readonly refusals?: string
     }
   | {
       readonly status: 'not-examined'

@@ -64,7 +64,7 @@ export const callsAnswered = defineCheck({
     },
     refused: {
       summary: '{ingress} refuses calls with HTTP {status}',
-      details: 'It has refused all probes, as it does with calls.',
+      details: 'It has refused {probes}, as it does with calls.',
       impact: 'Calls that arrive there fail.',
       fix: [whenFull, whenBroken],
     },
@@ -104,9 +104,15 @@ export const callsAnswered = defineCheck({
       return notApplicable(
         `the ingress was not checked: ${ingresses[0]?.error?.message ?? 'nothing could be tried'}`,
       )
-    for (const { node, refusedWith: status } of ingresses.filter(isRefusing).slice(0, maxFindings)) {
+    for (const { node, answered, refusals, refusedWith: status } of ingresses
+      .filter(isRefusing)
+      .slice(0, maxFindings)) {
       const targets = [target, ...(node === null ? [] : [{ kind: 'node', id: node } as const])]
-      const data = { ingress: node ?? 'The configured ingress', status }
+      const isPartial = answered.length > 0 && refusals !== undefined
+      const refused = isPartial
+        ? `${refusals.count} of ${refusals.requests} probes, also at a slow pace`
+        : 'all probes'
+      const data = { ingress: node ?? 'The configured ingress', status, probes: refused }
       report('refused', data, {
         targets,
         key: node ?? 'configured',
