@@ -44,6 +44,7 @@ export const handlerPairs = ({
 /** Clauses that show that an endpoint runs other code than when it was registered. Settings do not, because the server can change them. */
 export const signsOfOtherCode = (registered: Manifest, now: Manifest): readonly string[] => [
   ...changedServices(registered, now),
+  ...changedSchemas(registered, now),
   ...(registered.sdk === null || now.sdk === null || registered.sdk === now.sdk
     ? []
     : [`its SDK is ${now.sdk} instead of ${registered.sdk}`]),
@@ -52,7 +53,7 @@ export const signsOfOtherCode = (registered: Manifest, now: Manifest): readonly 
     : ['it supports other protocol versions']),
 ]
 
-/** Clauses about the services and handlers that differ from the registered ones. */
+/** Clauses about the differences that change calls. Restate does not validate calls against schemas, so these are left out. */
 export const changedServices = (registered: Manifest, now: Manifest): readonly string[] =>
   pairsOf(registered.services, now.services).flatMap((service) => {
     const { name, before, after } = service
@@ -70,10 +71,20 @@ const signOfHandler = ({ name, before, after }: Pair<HandlerContract>): readonly
   if (!isDeepStrictEqual(before.retries, after.retries)) return [`${name} has another retry policy`]
   if (before.inputType !== after.inputType || before.outputType !== after.outputType)
     return [`${name} has another content type`]
-  return isDeepStrictEqual([before.input, before.output], [after.input, after.output])
-    ? []
-    : [`${name} has another schema`]
+  return []
 }
+
+/** The handlers that only differ in a schema. A generated default makes it differ between two processes with the same code. */
+const changedSchemas = (registered: Manifest, now: Manifest): readonly string[] =>
+  pairsOf(registered.services, now.services)
+    .filter(({ before, after }) => before?.kind === after?.kind)
+    .flatMap(handlerPairs)
+    .filter((pair) => signOfHandler(pair).length === 0)
+    .filter(
+      ({ before, after }) =>
+        !isDeepStrictEqual([before?.input, before?.output], [after?.input, after?.output]),
+    )
+    .map(({ name }) => `${name} has another schema`)
 
 /** Sentences about what changes for the callers of a service. */
 export const contractNotes = (service: Pair<ServiceContract>, sdk: Sdk): readonly string[] => {

@@ -29,6 +29,11 @@ const verifiedWith = (
 it.each<[string, (read: number) => Manifest | null, number]>([
   ['offers what is registered', () => registered, 0],
   ['only has a newer SDK', () => ({ ...registered, sdk: 'restate-sdk-typescript/9.0.0' }), 0],
+  [
+    'only has another schema',
+    () => manifestOf(cart({ handlers: [{ ...handlerOf('add'), input: { default: 'c0ffee' } }] })),
+    0,
+  ],
   ['cannot be reached', () => null, 0],
   ['cannot be reached after an old pod has answered', (read) => (read === 0 ? other : null), 0],
   ['has old pods for 50 seconds', (read) => (read < 100 ? other : registered), 0],
