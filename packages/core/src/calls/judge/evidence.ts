@@ -12,7 +12,7 @@ export interface HandlerCalls {
   readonly groups: readonly CallGroup[]
   /** Missing if the handler is not known. */
   readonly kind?: Handler['kind'] | undefined
-  /** For how long the handler may send nothing, by its `inactivityTimeout`. */
+  /** For how long the handler may send nothing, according to its timeouts. */
   readonly inactivitySeconds?: number | undefined
   readonly limits: CallLimits
   /** The age of the code under test; infinite if it is not known. */

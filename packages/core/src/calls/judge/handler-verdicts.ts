@@ -1,7 +1,7 @@
 import { facts } from '../../facts/facts.ts'
 import type { Ages, CallGroup, Service } from '../../model/index.ts'
 import { type Snapshot, valueOf } from '../../snapshot/snapshot.ts'
-import { restateDurationMs } from '../../words/quantities.ts'
+import { declaredSilenceSeconds } from './declared-silence.ts'
 import { changedAgo, startedAgo } from './ages.ts'
 import { type CodeUnderTest, type Release, releasesIn } from './code-under-test.ts'
 import { groupsOfSums } from './earlier-groups.ts'
@@ -73,11 +73,10 @@ export const handlerVerdicts = (
         (group) => isSeen && group.handler === handler && !(awaitsFix && group.state === 'behind-failure'),
       )
       const declared = byName.get(service)?.handlers.find(({ name }) => name === handler)
-      const inactivity = declared?.inactivityTimeout ?? byName.get(service)?.inactivityTimeout ?? '0s'
       const seen: HandlerCalls = {
         groups: withoutHealed(own, releaseOf(service)),
         kind: declared?.kind,
-        inactivitySeconds: restateDurationMs(inactivity) / 1_000 || 0,
+        inactivitySeconds: declaredSilenceSeconds(byName.get(service), declared),
         limits,
         releaseSeconds,
         watchSeconds: tested?.get(service)?.watchSeconds,

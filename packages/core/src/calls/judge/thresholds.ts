@@ -120,7 +120,7 @@ export const thresholdTable = {
   ],
   silentSeconds: [
     120,
-    'A handler that has never sent anything may need this long to start, or to answer in one piece. A longer `inactivityTimeout` counts.',
+    'A handler that has never sent anything may need this long to start, or to answer in one piece. A longer declared timeout counts.',
   ],
   loneHangFactor: [
     10,

@@ -109,6 +109,18 @@ checkTester(callsSucceed, {
     },
   ],
   finds: [
+    ...(
+      [
+        ['15m', 'few-end'],
+        ['10m', 'no-answer'],
+      ] as const
+    ).map(([abortTimeout, message]) => ({
+      name: `${message} for a first batch on Lambda with an abort timeout of ${abortTimeout}`,
+      snapshot: withGroups([12, 'running', [300, 200], { deployment: null }]).change(facts.services, (all) =>
+        all.map((one) => ({ ...one, inactivityTimeout: '0s', abortTimeout })),
+      ),
+      findings: [{ message }],
+    })),
     {
       name: 'only a doubt about a first batch within its inactivity timeout',
       snapshot: withGroups([12, 'running', [300, 200], { deployment: null }]).change(facts.services, (all) =>

@@ -1,0 +1,20 @@
+import type { Handler, Service } from '../../model/index.ts'
+import { restateDurationMs } from '../../words/quantities.ts'
+
+/** Restate shows this value for every service that declares nothing, so only a longer timeout says something about a handler. */
+const defaultAbortSeconds = 600
+
+/** For how long a handler may send nothing, according to its timeouts. */
+export const declaredSilenceSeconds = (
+  service: Service | undefined,
+  handler: Handler | undefined,
+): number => {
+  const inactivity = secondsOf(handler?.inactivityTimeout ?? service?.inactivityTimeout)
+  if (inactivity > 0) return inactivity
+  // For an endpoint that answers in one piece, as on Lambda, Restate shows an inactivity timeout of 0, whatever the code declares.
+  const abort = secondsOf(handler?.abortTimeout ?? service?.abortTimeout)
+  return abort > defaultAbortSeconds ? abort : 0
+}
+
+const secondsOf = (duration: string | null | undefined): number =>
+  restateDurationMs(duration ?? '0s') / 1_000 || 0
