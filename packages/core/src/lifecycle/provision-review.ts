@@ -81,12 +81,12 @@ const stepsToProvision = (plan: ProvisionPlan, snapshot: Snapshot): readonly Act
   },
 ]
 
-/** `restatectl provision` prints the settings of the node, and asks before it applies them. */
+/** Restate's default is one copy. If `CI` is set, `restatectl provision` applies it without a question. */
 const replicationAdvice = ({ logReplication, partitionReplication }: ProvisionPlan): string => {
   if (logReplication < 2 && partitionReplication < 2) return ''
   const subject = logReplication > partitionReplication ? 'log-' : 'partition-'
   const flag = `--${logReplication === partitionReplication ? '' : subject}replication`
-  return `If the command shows a replication of 1, answer no and add \`${flag} 2\`. `
+  return `Add \`${flag} 2\`, unless the nodes set \`default-replication\`. `
 }
 
 /** Without node IDs, a node that was reached through several addresses is recognized by the addresses that it advertises. */
