@@ -2,6 +2,7 @@ import { severities, type Severity } from '@restate-preflight/core'
 import {
   clusterStates,
   identifyingAddress,
+  noFabricAddress,
   nodeStates,
   type Standing,
   standingOf,
@@ -102,8 +103,8 @@ export const familiesOf = (report: Report): readonly Family[] => {
     },
     {
       name: 'nodes',
-      help: 'Nodes by state. Missing if no node was read.',
-      samples: (cluster.nodes.length === 0 ? [] : nodeStates).map((state) =>
+      help: 'Nodes by state. Missing if no node was asked.',
+      samples: (hasOnlyAdminApi(report) ? [] : nodeStates).map((state) =>
         sample(cluster.nodes.filter((node) => node.state === state).length, { state }),
       ),
     },
@@ -144,6 +145,9 @@ export const familiesOf = (report: Report): readonly Family[] => {
     },
   ]
 }
+
+const hasOnlyAdminApi = ({ scope }: Report): boolean =>
+  scope?.nodes.status === 'not-examined' && scope.nodes.reason === noFabricAddress
 
 const handlerFamilies = (traffic: TrafficReport | undefined, labels: Labels): readonly Family[] => {
   if (traffic === undefined) return []
