@@ -58,4 +58,5 @@ export interface CheckTable {
 export const snapshotOf = ({ snapshot, previous }: Case): Snapshot =>
   previous === undefined ? built(snapshot) : withEarlierSnapshot(built(snapshot), built(previous))
 
-const built = (input: Input): Snapshot => ('build' in input ? input.build() : input)
+/** The snapshot itself, or that of a builder. */
+export const built = (input: Input): Snapshot => ('build' in input ? input.build() : input)

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
-import type { Plugin, Snapshot } from '@restate-preflight/core'
+import type { Plugin } from '@restate-preflight/core'
+import { built, type Input } from './check-table.ts'
 import type { TestRunner } from './check-tester.ts'
 import { faults } from './faults.ts'
 import { docs } from './pages.ts'
@@ -8,8 +9,8 @@ import { stability } from './stability.ts'
 
 /** Options for testing a plugin. */
 export interface PluginTestOptions {
-  /** Snapshots in addition to `sampleClusters()`, for example `recorded` ones. */
-  readonly snapshots?: readonly Snapshot[]
+  /** Snapshots or builders in addition to `sampleClusters()`, for example `recorded` snapshots. */
+  readonly snapshots?: readonly Input[]
 }
 
 /**
@@ -21,7 +22,7 @@ export const testPlugin = (
   plugin: Plugin,
   { snapshots = [] }: PluginTestOptions = {},
 ): void => {
-  const clusters = [...sampleClusters(), ...snapshots]
+  const clusters = [...sampleClusters(), ...snapshots.map(built)]
   for (const check of plugin.checks) {
     describe(check.id, () => {
       it('reports unavailable facts as unknown', () => {

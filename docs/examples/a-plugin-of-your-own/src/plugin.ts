@@ -1,6 +1,9 @@
 import { readFile } from 'node:fs/promises'
+import { createRequire } from 'node:module'
 import { definePlugin } from 'restate-preflight'
 import { enoughWorkers } from './checks/enough-workers.ts'
+
+const { version } = createRequire(import.meta.url)('../package.json') as { version: string }
 
 /** The documentation of a check: `restate-preflight explain acme/enough-workers` prints it. */
 const pageFile = (checkId: string): URL =>
@@ -8,6 +11,6 @@ const pageFile = (checkId: string): URL =>
 
 export default definePlugin('acme', [enoughWorkers], {
   name: 'a-plugin-of-your-own',
-  version: '0.1.0',
+  version,
   page: (checkId) => readFile(pageFile(checkId), 'utf8'),
 })
