@@ -48,6 +48,19 @@ export const findConfigFiles = (cwd: string, env: Environment): readonly string[
   ]
 }
 
+/** The files that may contain the configuration of this folder itself. */
+export const configFilesIn = (folder: string): readonly string[] => [
+  ...filesIn(folder, searchPlaces),
+  ...filesIn(join(folder, '.config'), rcNames),
+]
+
+/** A file in this folder that is named like a configuration, but is not searched for. A JSON file with such a name is usually a report. */
+export const findMisnamedFile = (folder: string): string | undefined =>
+  filesIn(
+    folder,
+    ['yaml', 'yml'].flatMap((extension) => [`${moduleName}.${extension}`, `.${moduleName}.${extension}`]),
+  )[0]
+
 /** A file in a `.config` folder that loses to the used file, although that is not nearer. */
 export const hiddenBy = (used: string, files: readonly string[]): string | undefined =>
   files

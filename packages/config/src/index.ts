@@ -4,6 +4,7 @@ export { encodingOf } from '@restate-preflight/core/host'
 export { readAtMost } from './file/read-file.ts'
 export { isLoopback, type Listen, parseListen } from './listen.ts'
 export {
+  findOwnConfig,
   type InspectedConfig,
   inspectConfig,
   loadConfig,

@@ -1,6 +1,12 @@
-import { dirname, resolve } from 'node:path'
+import { basename, dirname, resolve } from 'node:path'
 import type { Config, PreflightError } from '@restate-preflight/core'
-import { type Environment, findConfigFiles, hiddenBy } from './config-search.ts'
+import {
+  type Environment,
+  configFilesIn,
+  findConfigFiles,
+  findMisnamedFile,
+  hiddenBy,
+} from './config-search.ts'
 import { withoutExtensions } from './file/extensions.ts'
 import type { FilesByPath } from './imports.ts'
 import { readConfig } from './read-config.ts'
@@ -21,6 +27,8 @@ export interface LoadedConfig {
   readonly files?: FilesByPath
   /** Another configuration that the user probably expects to apply. */
   readonly hiddenFile?: string
+  /** A file in the working directory that looks like its configuration, but has a name that is not searched for. */
+  readonly misnamedFile?: string
   /** How the file was found. */
   readonly origin: 'flag' | 'environment' | 'search' | 'none'
   /** To show the position of errors that are found later. */
@@ -59,6 +67,19 @@ export const loadConfig = async (options: LoadOptions): Promise<LoadedConfig> =>
   return { ...loaded, unset }
 }
 
+/**
+ * The configuration file of this folder itself; undefined if it has none. No module is run.
+ * @throws PreflightError RP1005 if its package.json cannot be parsed.
+ */
+export const findOwnConfig = async (folder: string): Promise<string | undefined> => {
+  for (const file of configFilesIn(folder)) {
+    // A package.json also has the name of this tool among its dependencies.
+    if (basename(file).toLowerCase() !== 'package.json') return file
+    if ((await readConfig(file, folder, loadLimitMs)).value !== undefined) return file
+  }
+  return undefined
+}
+
 /** The part that has to be used before its missing variable matters; null for errors that always matter. */
 const optionalPart = ({ path, isUnset = false }: Mistake): string | null => {
   if (!isUnset) return null
@@ -90,6 +111,8 @@ const findConfig = async ({
 }: LoadOptions): Promise<InspectedConfig> => {
   const given = path ?? (env['RESTATE_PREFLIGHT_CONFIG'] || undefined)
   const candidates = given === undefined ? findConfigFiles(cwd, env) : [resolve(cwd, given)]
+  const misnamedFile = given === undefined ? findMisnamedFile(resolve(cwd)) : undefined
+  const misnamed = misnamedFile === undefined ? {} : { misnamedFile }
   for (const file of candidates) {
     const parsed = await readConfig(file, cwd, limitMs)
     if (parsed.value === undefined && given === undefined) continue
@@ -115,8 +138,17 @@ const findConfig = async ({
       origin: path !== undefined ? 'flag' : given !== undefined ? 'environment' : 'search',
       source,
       ...(hiddenFile !== undefined && { hiddenFile }),
+      ...(misnamedFile !== undefined && !configFilesIn(resolve(cwd)).includes(file) && misnamed),
       ...(parsed.files && { files: parsed.files }),
     }
   }
-  return { mistakes: [], config: {}, file: null, directory: resolve(cwd), origin: 'none', source: null }
+  return {
+    mistakes: [],
+    config: {},
+    file: null,
+    directory: resolve(cwd),
+    origin: 'none',
+    source: null,
+    ...misnamed,
+  }
 }

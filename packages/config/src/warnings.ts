@@ -4,13 +4,18 @@ import { type builtinProfiles, layersOf } from './profiles.ts'
 
 /** What is valid in a configuration, but probably has another effect on runs of these profiles than intended. */
 export const configWarnings = (
-  { config, file, hiddenFile }: LoadedConfig,
+  { config, file, hiddenFile, misnamedFile }: LoadedConfig,
   profiles: readonly string[],
 ): readonly string[] => [
   ...(hiddenFile === undefined
     ? []
     : [
         `${hiddenFile} is ignored, because ${file} has priority. Remove one of them, or choose one with --config.`,
+      ]),
+  ...(misnamedFile === undefined
+    ? []
+    : [
+        `${misnamedFile} is not loaded. If it is a configuration, rename it to restate-preflight.config.yaml, or pass it with --config.`,
       ]),
   ...new Set(profiles.flatMap((profile) => replacementWarning(profile, config) ?? [])),
 ]

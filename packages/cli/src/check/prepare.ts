@@ -1,5 +1,5 @@
 import { type Config, type FactDefinition, type Plugin, PreflightError } from '@restate-preflight/core'
-import { collectorsOf } from '@restate-preflight/core/host'
+import { collectorsOf, shellWord } from '@restate-preflight/core/host'
 import {
   type Plan,
   planChecks,
@@ -149,7 +149,7 @@ export const waiversOf = async (
   return withBaseline(await loadWaivers(source), settings.profile, readSourceText)
 }
 
-/** A plain word could also be the name of a profile. */
+/** A plain word could also be the name of a profile or a cluster. */
 const unknownSelector = (
   word: string,
   plugins: readonly Plugin[],
@@ -157,6 +157,12 @@ const unknownSelector = (
 ): PreflightError => {
   if (plugins.some(({ namespace }) => namespace === word))
     return new PreflightError('RP1002', `The plugin "${word}" has no checks.`, { target: word })
+  if (Object.hasOwn(config.clusters ?? {}, word))
+    return new PreflightError(
+      'RP1002',
+      `No check matches "${word}". To select this cluster, use --cluster ${shellWord(word)}.`,
+      { target: word },
+    )
   const checks = plugins.flatMap((plugin) => plugin.checks)
   const profiles = profileNames(config)
   const selectors = [

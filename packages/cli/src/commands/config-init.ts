@@ -1,4 +1,5 @@
-import { existsSync } from 'node:fs'
+import { relative } from 'node:path'
+import { findOwnConfig } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import { PreflightCommand } from '../running/base-command.ts'
 import { writeOutput } from '../output/outputs.ts'
@@ -31,8 +32,9 @@ export default class ConfigInit extends PreflightCommand {
 
   override async run(): Promise<void> {
     await this.parse(ConfigInit)
-    if (existsSync(fileName))
-      throw new PreflightError('RP1007', `${fileName} already exists.`, {
+    const existing = await findOwnConfig(process.cwd())
+    if (existing !== undefined)
+      throw new PreflightError('RP1007', `A configuration already exists in ${relative('.', existing)}.`, {
         fix: 'Edit it, or remove it first.',
       })
     writeOutput(template, fileName)

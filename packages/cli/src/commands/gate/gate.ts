@@ -94,7 +94,9 @@ export default class Gate extends PreflightCommand {
     const settings = this.settingsOfWords(loaded, flags, argv)
     const outputs =
       settings.output.length === 0 ? [] : parseOutputs(settings.output, formatsFor(settings.output))
-    const prepared = await prepareForGate(loaded, settings)
+    const prepared = await prepareForGate(loaded, settings).catch((error: unknown) => {
+      throw hasDashes ? error : withDashesHint(error, argv)
+    })
     const request = {
       loaded,
       flags,
@@ -112,4 +114,11 @@ export default class Gate extends PreflightCommand {
     const mayGoOn = await showResult(outputs, report, { flags, plugins: prepared.plugins, program })
     if (mayGoOn) await runNextCommand(report, command, flags)
   }
+}
+
+/** Without the dashes, the words of a command are taken for checks. npm's wrappers for PowerShell can remove the dashes. */
+const withDashesHint = (error: unknown, words: readonly unknown[]): unknown => {
+  if (!PreflightError.is(error) || error.target === null || !words.includes(error.target)) return error
+  const hint = 'To run a command, put it after --, for example: gate -- ./deploy.sh'
+  return new PreflightError(error.code, `${error.message}\n${hint}`, { target: error.target })
 }
