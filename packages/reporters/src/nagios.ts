@@ -1,7 +1,7 @@
 import { isCounted, percent, standingOf } from '@restate-preflight/core/host'
 import { counted, severities } from '@restate-preflight/core'
 import type { Report, Verdict } from '@restate-preflight/engine'
-import { headlineOf } from './headline.ts'
+import { headlineOf } from './summary/headline.ts'
 import { targetText } from './phrases.ts'
 import { printable } from './pretty/printable.ts'
 import type { Reporter } from './reporter.ts'

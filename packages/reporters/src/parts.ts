@@ -1,6 +1,6 @@
 /** The parts from which formats outside of this package are built. */
 export { prometheus } from './metrics/exposition.ts'
-export { resultText } from './result.ts'
+export { resultText } from './summary/result.ts'
 export { countedFirst, standingText } from './standing.ts'
 export { runDefect, suitesOf, type TestCase } from './test-case.ts'
 export { answerForCi, answers } from './answers.ts'

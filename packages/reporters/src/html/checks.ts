@@ -9,7 +9,7 @@ import {
   resultOfCheck,
 } from '@restate-preflight/engine'
 import { namesIn } from '../node-names.ts'
-import { countTexts } from '../plugin-lines.ts'
+import { countTexts } from '../summary/plugin-lines.ts'
 import { resultMarks } from '../pretty/marks.ts'
 import { suitesOf, type TestCase } from '../test-case.ts'
 import { glyph, html, prose, section, wideTable, type Markup } from './markup.ts'

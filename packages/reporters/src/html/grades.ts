@@ -1,5 +1,5 @@
 import type { Report } from '@restate-preflight/engine'
-import { checkedPlugins, gradeScale, uncheckedPlugins, uncheckedText } from '../plugin-lines.ts'
+import { checkedPlugins, gradeScale, uncheckedPlugins, uncheckedText } from '../summary/plugin-lines.ts'
 import { printable } from '../pretty/printable.ts'
 import { glyph, html, type Markup, prose } from './markup.ts'
 

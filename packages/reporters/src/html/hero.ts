@@ -1,4 +1,4 @@
-import type { Headline } from '../headline.ts'
+import type { Headline } from '../summary/headline.ts'
 import { breakable, glyph, html, type Markup } from './markup.ts'
 
 /** The top of a page: the verdict, what it means, and a line of facts. */

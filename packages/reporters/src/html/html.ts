@@ -1,5 +1,5 @@
 import type { Report } from '@restate-preflight/engine'
-import { headlineOf } from '../headline.ts'
+import { headlineOf } from '../summary/headline.ts'
 import { withNamedServers } from '../node-names.ts'
 import { printable } from '../pretty/printable.ts'
 import type { Reporter } from '../reporter.ts'

@@ -1,7 +1,7 @@
 import { isIncomplete, type Report } from '@restate-preflight/engine'
 import { counted, type Finding } from '@restate-preflight/core'
 import { actionText, capitalized, standingOf } from '@restate-preflight/core/host'
-import { headlineOf } from '../headline.ts'
+import { headlineOf } from '../summary/headline.ts'
 import { changesTitle } from '../changes.ts'
 import { targetText, verdictGlyphs } from '../phrases.ts'
 import {
@@ -10,12 +10,12 @@ import {
   gradeScale,
   uncheckedPlugins,
   uncheckedText,
-} from '../plugin-lines.ts'
+} from '../summary/plugin-lines.ts'
 import { printable } from '../pretty/printable.ts'
 import type { Reporter } from '../reporter.ts'
 import { clipped } from '../clipped.ts'
 import { findingTexts } from '../finding-text.ts'
-import { gradedResultText, shownVerdict } from '../result.ts'
+import { gradedResultText, shownVerdict } from '../summary/result.ts'
 import { countedFirst, standingText } from '../standing.ts'
 import { suitesOf } from '../test-case.ts'
 import { code, inline, listItem, table } from './escape.ts'

@@ -1,6 +1,6 @@
 import { counted } from '@restate-preflight/core'
 import { resultOfCheck, type Report } from '@restate-preflight/engine'
-import { checkedPlugins, uncheckedPlugins } from '../plugin-lines.ts'
+import { checkedPlugins, uncheckedPlugins } from '../summary/plugin-lines.ts'
 import { suitesOf, type TestCase } from '../test-case.ts'
 import { hanging, padEnd, wrap } from './layout.ts'
 import { resultMarks } from './marks.ts'

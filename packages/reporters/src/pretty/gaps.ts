@@ -4,7 +4,7 @@ import { standingOf } from '@restate-preflight/core/host'
 import { listed, wrap } from './layout.ts'
 import { outcomeMarks } from './marks.ts'
 import { commandBlock, stepsBlock, textWidth, title, type Block, type Page } from './page.ts'
-import { unknownChecks } from '../plugin-lines.ts'
+import { unknownChecks } from '../summary/plugin-lines.ts'
 import type { Omission } from '../summary/omissions.ts'
 
 const maxReasons = 3

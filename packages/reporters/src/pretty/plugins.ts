@@ -1,6 +1,11 @@
 import { noFabricAddress } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
-import { checkedPlugins, configurationAdvice, uncheckedPlugins, uncheckedText } from '../plugin-lines.ts'
+import {
+  checkedPlugins,
+  configurationAdvice,
+  uncheckedPlugins,
+  uncheckedText,
+} from '../summary/plugin-lines.ts'
 import { hanging, padEnd, padStart, visibleWidth, wrap, wrapParts } from './layout.ts'
 import { type Block, commandBlock, type Page, stepsBlock, textWidth } from './page.ts'
 

@@ -14,7 +14,7 @@ import { printable } from './printable.ts'
 import { registrationLines } from './registration.ts'
 import { reviewLines } from './review.ts'
 import { subsystemLines } from './subsystems.ts'
-import { notExaminedText } from '../headline.ts'
+import { notExaminedText } from '../summary/headline.ts'
 
 /**
  * The state of the cluster, the impact on callers, its nodes, and the next steps. With `problemsOnly`, the text is empty for a

@@ -3,7 +3,7 @@ import { pluginsOf } from '@restate-preflight/engine'
 import { describe, expect, it } from 'vitest'
 import { type FormatName, formatNames, formatOf, formats } from '../../src/formats.ts'
 import { everyReport, hostileText, large, swapped } from './reports.ts'
-import { checkedPlugins } from '../../src/plugin-lines.ts'
+import { checkedPlugins } from '../../src/summary/plugin-lines.ts'
 
 const enormous = deepFreeze(large())
 

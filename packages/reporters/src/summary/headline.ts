@@ -1,7 +1,7 @@
 import { counted, list } from '@restate-preflight/core'
 import { isCounted } from '@restate-preflight/core/host'
 import { historyFailureTexts, type Report, type Scope } from '@restate-preflight/engine'
-import { clusterTitle } from './phrases.ts'
+import { clusterTitle } from '../phrases.ts'
 import { describeUnprovenCalls, findAdvisoryProblem } from './reservations.ts'
 
 /** The first lines of every report format. They claim no more than the run has examined. */

@@ -9,9 +9,9 @@ import {
   type Report,
 } from '@restate-preflight/engine'
 import { isCounted, loweringGrade, pluginOf } from '@restate-preflight/core/host'
-import type { ScreenMark } from './pretty/page.ts'
-import { namesIn } from './node-names.ts'
-import { listed } from './pretty/layout.ts'
+import type { ScreenMark } from '../pretty/page.ts'
+import { namesIn } from '../node-names.ts'
+import { listed } from '../pretty/layout.ts'
 
 /** What every format shows about a plugin. */
 export interface PluginLine extends PluginReport {

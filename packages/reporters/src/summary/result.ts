@@ -9,7 +9,7 @@ import {
 } from '@restate-preflight/core/host'
 import { checkedPlugins, isIdle, uncheckedPlugins } from './plugin-lines.ts'
 import { hasReservations } from './reservations.ts'
-import { nameOmissions } from './summary/omissions.ts'
+import { nameOmissions } from './omissions.ts'
 
 /** Why the gate passed or failed, in one line that programs may read: `Failed: 1 high finding · grade D · exit 1`. */
 export const resultText = (report: Report): string => {
