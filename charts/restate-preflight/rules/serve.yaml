@@ -16,6 +16,12 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The Restate cluster {{ $labels.cluster }} fails its checks.
+      - alert: RestateClusterUnreachable
+        expr: max by (namespace, cluster) (restate_preflight_cluster_state{namespace="NAMESPACE", job="SERVICE", state="no-contact"}) == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The Restate cluster {{ $labels.cluster }} does not answer.
       - alert: RestateClusterUnknown
         expr: |
           max by (namespace, cluster) (restate_preflight_verdict{namespace="NAMESPACE", job="SERVICE", verdict="inconclusive"}) == 1

@@ -21,6 +21,12 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The Restate cluster {{ $labels.cluster }} fails its checks.
+      - alert: RestateClusterUnreachable
+        expr: max by (job, cluster) (restate_preflight_cluster_state{state="no-contact"}) == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The Restate cluster {{ $labels.cluster }} does not answer.
       - alert: RestateClusterUnknown
         expr: |
           max by (job, cluster) (restate_preflight_verdict{verdict="inconclusive"}) == 1

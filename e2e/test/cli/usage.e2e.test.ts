@@ -3,7 +3,8 @@ import { once } from 'node:events'
 import { createServer as createHttpServer } from 'node:http'
 import { createServer as createTcpServer } from 'node:net'
 import { createServer as createTlsServer } from 'node:tls'
-import { readFile, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, readFile, writeFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
 import { findFreePorts } from '@restate-preflight/local-cluster'
 import { listen } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
@@ -195,4 +196,39 @@ it('begins the help with examples, and keeps flags out of usage lines', async ()
   expect((await preflight(['verify', '--help'])).stdout).toContain(
     'verify [DEPLOYMENT] [FLAGS] [-- COMMAND]\n',
   )
+})
+
+describe('a hint', () => {
+  const staging = '{ "clusters": { "staging": { "addresses": ["127.0.0.1:9"] } } }'
+  const config = 'restate-preflight.config.yaml'
+
+  it.each([
+    ['gate pre-deploy ./deploy.sh', config, staging, 2, /put it after --/],
+    ['check staging', config, staging, 2, /use --cluster staging/],
+    [
+      'config print',
+      'restate-preflight.yaml',
+      'not: [valid',
+      0,
+      /restate-preflight.yaml\s+is\s+not\s+loaded/,
+    ],
+    ['config print --config restate-preflight.yaml', 'restate-preflight.yaml', staging, 0, /^$/],
+    ['config init', '.config/restate-preflightrc.yaml', staging, 2, /already exists in .config/],
+    [
+      'config init',
+      'package.json',
+      `{ "restate-preflight": ${staging} }`,
+      2,
+      /already exists in package.json/,
+    ],
+    ['config init', 'package.json', '{ "devDependencies": { "restate-preflight": "*" } }', 0, /^$/],
+  ])('fits `%s` next to %s with %s', async (line, file, text, exitCode, hint) => {
+    const cwd = await mkdtemp(fixture('hint-'))
+    await mkdir(dirname(join(cwd, file)), { recursive: true })
+    await writeFile(join(cwd, file), text)
+    expect(await preflight(line.split(' '), { cwd })).toMatchObject({
+      exitCode,
+      stderr: expect.stringMatching(hint),
+    })
+  })
 })

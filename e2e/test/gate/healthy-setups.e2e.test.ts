@@ -17,7 +17,16 @@ import { eventually } from '../../src/eventually.ts'
 import { nginx } from '../../src/nginx.ts'
 import { apartFromPace, check, preflight, problems } from '../../src/preflight.ts'
 import { isRepeat } from '../../src/versions-of-run.ts'
-import { byAdminApi, byDotenv, byNode, throughNginx, type WayIn, withSlowCounts } from './ways-in.ts'
+import { serveGeneratedSchema, serveInOnePiece } from './endpoints.ts'
+import {
+  byAdminApi,
+  byDotenv,
+  byNode,
+  throughNginx,
+  type WayIn,
+  withRefusals,
+  withSlowCounts,
+} from './ways-in.ts'
 
 const ways = {
   'a node': byNode,
@@ -26,6 +35,7 @@ const ways = {
   'an Admin API with slow counts': withSlowCounts,
   'nginx that refuses above 10 requests a second': throughNginx('10r/s', 'burst=10 nodelay'),
   'nginx that refuses above 2 requests a second': throughNginx('2r/s', 'burst=10 nodelay'),
+  'nginx that answers 429 above 2 requests a second': throughNginx('2r/s', 'burst=10 nodelay', 429),
   'nginx that delays above 5 requests a second': throughNginx('5r/s', 'burst=50'),
 } satisfies Record<string, WayIn>
 
@@ -130,6 +140,30 @@ const start = async ({ version, nodes, partitions = 4, env = {} }: Setup, runnin
 
 const setupsOfStage = setups.filter(({ repeats }) => isRepeat === (repeats !== undefined))
 
+/** Its first batch has to be silent for minutes, so it starts before the other set-ups, and is checked after them. */
+const startWithBatch = async (running: AsyncDisposableStack) => {
+  const shop = await start(
+    { title: 'a batch', version: defaultVersion, nodes: 1, partitions: 24, rows: [] },
+    running,
+  )
+  await shop.endCalls()
+  const work = Promise.withResolvers<number>()
+  await shop.developer.register({ uri: await serveInOnePiece(work.promise, running) }, { use_http_11: true })
+  await Promise.all(Array.from({ length: 12 }, () => shop.developer.send('Batch/run')))
+  const countBatch = async (condition: string): Promise<number> =>
+    (
+      await shop.developer.sql(
+        `select id from sys_invocation where target_service_name = 'Batch' and ${condition}`,
+      )
+    ).length
+  return { ...shop, countBatch, endWork: () => work.resolve(1) }
+}
+
+const lasting = new AsyncDisposableStack()
+let batchShop: Awaited<ReturnType<typeof startWithBatch>>
+beforeAll(async () => void (batchShop = await startWithBatch(lasting)))
+afterAll(() => lasting.disposeAsync())
+
 describe.for(setupsOfStage)('Restate $version with $title', (setup) => {
   const running = new AsyncDisposableStack()
   let shop: Awaited<ReturnType<typeof start>>
@@ -171,4 +205,51 @@ describe.for(setupsOfStage)('Restate $version with $title', (setup) => {
         text: expect.stringContaining('shows that the partitions work'),
       })
     })
+})
+
+describe('Restate with unusual endpoints and proxies', () => {
+  it('passes during a long first batch on an endpoint that answers in one piece', async () => {
+    const { countBatch, endWork, run } = batchShop
+    const isSilent = "pinned_deployment_id is null and created_at < now() - interval '150 seconds'"
+    await expect.poll(() => countBatch(isSilent), { timeout: 300_000, interval: 2_000 }).toBe(12)
+    const { exitCode, text } = await run('check default', byNode)
+    endWork()
+    expect(exitCode, text).toBe(0)
+    await expect.poll(() => countBatch("completion_result = 'success'"), eventually).toBe(12)
+  })
+
+  it('verifies a release whose schema has a generated default', async () => {
+    const endpoint = lasting.use(await serveGeneratedSchema())
+    await batchShop.developer.register(endpoint)
+    for (let call = 0; call < 30; call++) await batchShop.developer.call('Order/place', {})
+    const { exitCode, text } = await batchShop.run(`verify ${endpoint.uri}`, byAdminApi)
+    expect(exitCode, text).toBe(0)
+  })
+
+  // A greeting and a probe for each partition make 25 requests, so nothing is repeated after a 429.
+  it.for<Row>([
+    [
+      'check audit',
+      'nginx that refuses above 2 requests a second',
+      /^▲ shop: .*refused \d+ of \d+ probes with HTTP 503/,
+    ],
+    [
+      gate,
+      'nginx that answers 429 above 2 requests a second',
+      /▲ shop: .*refused \d+ of 25 probes with HTTP 429/,
+    ],
+    ['wait --for serving --timeout 1m', 'nginx that answers 429 above 2 requests a second'],
+  ])('passes %s through %s', async ([command, way, shows = /./], { skip }) => {
+    skip(nginx.skip !== undefined, nginx.skip)
+    const { exitCode, text } = await batchShop.run(command, ways[way])
+    expect(exitCode, text).toBe(0)
+    expect(text).toMatch(shows)
+  })
+
+  it('does not pass if a proxy refuses every fifth request', async () => {
+    expect(await batchShop.run(gate, withRefusals)).toEqual({
+      exitCode: 1,
+      text: expect.stringContaining('the configured ingress refuses calls with HTTP 503'),
+    })
+  })
 })

@@ -34,18 +34,32 @@ export const byDotenv: WayIn = ({ adminUrl }) =>
 
 /** `ingress.url` is an nginx with these parameters of `limit_req`. */
 export const throughNginx =
-  (rate: string, burst: string): WayIn =>
+  (rate: string, burst: string, status = 503): WayIn =>
   async ({ address, ingressUrl }, running) => {
     const [port] = await findFreePorts(1)
     running.use(
       await startNginx(`limit_req_zone $binary_remote_addr zone=callers:1m rate=${rate};
-        server { listen 127.0.0.1:${port}; location / { limit_req zone=callers ${burst}; proxy_pass ${ingressUrl}; } }`),
+        server { listen 127.0.0.1:${port}; location / { limit_req zone=callers ${burst}; limit_req_status ${status}; proxy_pass ${ingressUrl}; } }`),
     )
     const url = `http://127.0.0.1:${port}`
     await vi.waitFor(() => fetch(`${url}/restate/health`), eventually)
     const config = { clusters: { shop: { addresses: [address], ingress: { url } } } }
     return inFolderWith('restate-preflight.config.yaml', JSON.stringify(config))
   }
+
+/** `ingress.url` is a broken proxy, which refuses every fifth request at any pace. */
+export const withRefusals: WayIn = async ({ address, ingressUrl }, running) => {
+  let received = 0
+  const server = createServer((request, response) => {
+    if (++received % 5 === 0) return void response.writeHead(503).end()
+    fetch(`${ingressUrl}${request.url}`)
+      .then(async (reply) => response.writeHead(reply.status).end(await reply.text()))
+      .catch(() => response.destroy())
+  })
+  running.defer(() => server.close().closeAllConnections())
+  const shop = { addresses: [address], ingress: { url: `http://${await listen(server)}` } }
+  return inFolderWith('restate-preflight.config.yaml', JSON.stringify({ clusters: { shop } }))
+}
 
 /** Queries of the stored calls outlast their timeout, as with millions of them. */
 export const withSlowCounts: WayIn = async ({ adminUrl }, running) => {

@@ -194,7 +194,8 @@ describe('a rule that does not stop the gate', () => {
   ])('and %s stops it with the printed configuration', async (_, check, use) => {
     const { report } = await gate(check, use)
     expect(report.gate.exitCode).toBe(0)
-    const [, printed = ''] = /set this in the configuration:\n(.*?)\n\n/s.exec(pretty(report)) ?? []
+    const [, printed = ''] =
+      /set this in the configuration:\n(.*?)\n\n/s.exec(pretty(report, { verbose: true })) ?? []
     const after = await gate(check, { ...use, config: merged(use.config, parse(printed)) as Config })
     expect(after.report).toMatchObject({
       gate: { exitCode: 1 },

@@ -61,7 +61,7 @@ export {
 } from './report/outages-in-report.ts'
 export { pluginsOf, resultOfCheck } from './report/plugin-grades.ts'
 export type { CheckResult, PluginReport } from './report/plugin-report.ts'
-export type { AuditChange } from './report/report.ts'
+export type { AuditChange, CustomNotes } from './report/report.ts'
 export { parseReport } from './report/parse-report.ts'
 export {
   type CheckOutcome,
@@ -110,5 +110,5 @@ export { namedPropertyText } from '@restate-preflight/core/host'
 export { comparedFacts, metadataEvents } from './compare/metadata/metadata-events.ts'
 export type { MetadataEvent } from './report/history-report.ts'
 export type { MetadataStoreReport } from './report/overview/index.ts'
-export { matchesSelector } from './select/plan.ts'
+export { leftOutTexts, matchesSelector } from './select/plan.ts'
 export { refusesFrom } from './report/steps/step-checks.ts'

@@ -8,7 +8,7 @@ import type {
   RegistrationReport,
 } from '@restate-preflight/engine'
 import { namesOf } from './node-names.ts'
-import { verdictGlyphs } from './phrases.ts'
+import { decisionWords, verdictGlyphs } from './phrases.ts'
 import { hanging, padEnd, wrap } from './pretty/layout.ts'
 import { joinBlocks, pageOf, textWidth, type Block, type Page } from './pretty/page.ts'
 import { printable } from './pretty/printable.ts'
@@ -195,7 +195,7 @@ const columns: readonly Column<HistoryRun>[] = [
   { title: 'RUN', text: ({ id }) => shortId(id), rank: 0 },
   { title: 'TIME (UTC)', text: ({ endedAt }) => timeOf(endedAt), rank: 0 },
   { title: 'GRADE', text: ({ grade }) => grade ?? '–', rank: 0 },
-  { title: 'VERDICT', text: ({ verdict }) => verdict, rank: 0 },
+  { title: 'RESULT', text: ({ verdict }) => decisionWords[verdict as keyof typeof decisionWords], rank: 0 },
   { title: 'FINDINGS', text: ({ findings }) => String(findings), alignRight: true, rank: 0 },
   { title: 'CLUSTER', text: ({ state }) => state, rank: 1 },
   { title: 'PROFILE', text: ({ profile }) => profile, rank: 2 },

@@ -2,7 +2,7 @@ import { counted } from '@restate-preflight/core'
 import { percent } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { findingText } from './finding-text.ts'
-import { headlineOf } from './summary/headline.ts'
+import { headlineForPrograms } from './summary/headline.ts'
 import { gradeText } from './phrases.ts'
 import { printable } from './pretty/printable.ts'
 import type { Reporter } from './reporter.ts'
@@ -56,7 +56,7 @@ const seconds = (ms: number): string => (ms / 1_000).toFixed(3)
 const runSuite = (report: Report): Suite => {
   const { run, verdict, grade, coverage, gate, cluster, errors } = report
   const defect = runDefect(report)
-  const { answer, effect } = headlineOf(report)
+  const { answer, effect } = headlineForPrograms(report)
   const properties = {
     cluster: cluster.name ?? '',
     state: cluster.lifecycle.state,

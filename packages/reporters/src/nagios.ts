@@ -1,7 +1,7 @@
 import { isCounted, percent, standingOf } from '@restate-preflight/core/host'
 import { counted, severities } from '@restate-preflight/core'
 import type { Report, Verdict } from '@restate-preflight/engine'
-import { headlineOf } from './summary/headline.ts'
+import { headlineForPrograms } from './summary/headline.ts'
 import { targetText } from './phrases.ts'
 import { printable } from './pretty/printable.ts'
 import type { Reporter } from './reporter.ts'
@@ -51,7 +51,7 @@ const plain = (text: string): string => {
 /** The impact on callers, or else the most severe finding. */
 const summaryOf = (report: Report): string => {
   const { cluster, findings, gate, verdict } = report
-  const { answer, effect } = headlineOf(report)
+  const { answer, effect } = headlineForPrograms(report)
   if (cluster.impact.problem !== null) return `${answer}. ${effect}`
   // A failing run already names its most severe finding.
   if (verdict === 'failing' && findings.some(isCounted)) return answer

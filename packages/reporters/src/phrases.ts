@@ -3,9 +3,19 @@ import { agree, type Target } from '@restate-preflight/core'
 import { namesIn } from './node-names.ts'
 import { listed } from './pretty/layout.ts'
 
-/** The name of the cluster, or the addresses if it is unknown. */
-export const clusterTitle = ({ cluster, run }: Pick<Report, 'cluster' | 'run'>): string =>
-  cluster.name ?? `Restate at ${run.addresses[0] ?? 'no address'}`
+/** The name in the configuration, because many clusters keep Restate's default name. Otherwise the cluster's own name, or its address. */
+export const clusterTitle = ({ cluster, run }: Pick<Report, 'cluster' | 'run'>): string => {
+  const configured = run.isFromFile === true ? null : run.cluster
+  return configured ?? cluster.name ?? `Restate at ${run.addresses[0] ?? 'no address'}`
+}
+
+/** What the gate has decided with each verdict. */
+export const decisionWords: Readonly<Record<Verdict, string>> = {
+  ok: 'passed',
+  degraded: 'passed',
+  failing: 'failed',
+  inconclusive: 'inconclusive',
+}
 
 export const gradeText = ({ letter, score, wouldBe }: Grade): string => {
   if (letter !== null) return `grade ${letter} ${score}`

@@ -38,6 +38,18 @@ export const auditsOf = (
       dueAt: dueAt(profile),
     }))
 
+/** The last recorded report with this profile, which `check --record` or an earlier process may have written. */
+export const lastRecordedAudit = async (
+  history: History,
+  cluster: LiveCluster,
+  profile: string,
+): Promise<Report | null> => {
+  const recorded = await recordedOf(history, cluster)
+  if (recorded === undefined) return null
+  const [last] = await history.runs(recorded.id, { from: 0, reportsOf: profile, limit: 1 })
+  return last === undefined ? null : history.report(last.id)
+}
+
 const maxRuns = 30
 
 /** Reads the earlier runs with the profile of a report. */

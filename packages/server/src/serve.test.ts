@@ -102,3 +102,25 @@ it('alerts once about a schedule that throws, and goes on with the others', { ti
     ]),
   )
 })
+
+it('shows an audit that was recorded before its schedule has run', { timeout: 20_000 }, async () => {
+  const { history } = workplace()
+  const audit = await reportOf('shop', failing(), undefined, { profile: 'audit' })
+  await history.record({ report: audit })
+  const cluster = watchedClusterOf('shop', history, () => reportOf('shop'))
+  const [regular] = cluster.schedules
+  const nightly = {
+    ...regular,
+    profile: 'audit',
+    cron: { expression: '0 3 * * *', timeZone: 'UTC', next: (after: number) => after + 86_400_000 },
+  }
+  await using server = await started(history, {
+    settings,
+    explain,
+    clusters: [{ ...cluster, schedules: [regular, nightly] }],
+  })
+  await eventually(async () => expect(await server.text('/clusters/shop')).toContain('shop works'))
+  const [, audits = ''] = /id="audits"(.*?)<\/section>/su.exec(await server.text('/clusters/shop')) ?? []
+  expect(audits).toContain(audit.run.id)
+  expect(audits).toContain('failed')
+})

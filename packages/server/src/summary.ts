@@ -3,7 +3,6 @@ import { isCounted, isHiddenByWaiver, secondOf, standingOf } from '@restate-pref
 import { outagesInReport, type Report, type StatusReport, type Verdict } from '@restate-preflight/engine'
 import { type Headline, headlineOf, shortAnswerOf } from '@restate-preflight/reporters'
 import type { LiveCluster } from './live.ts'
-import { waivedAnswerOf } from './waivers.ts'
 
 /** What health endpoints and lists show about a cluster. */
 export interface ClusterSummary {
@@ -66,7 +65,7 @@ export const summaryOf = (
         ? 'not checked yet'
         : isOutdated
           ? `not checked since ${secondOf(checkedAt)}`
-          : (change ?? answerIn(report)),
+          : (change ?? shortAnswerOf(report)),
     outdated: isOutdated,
     changing: change !== null,
     state: status?.cluster.lifecycle.state ?? null,
@@ -81,17 +80,15 @@ export const summaryOf = (
       passed: other.gate.passed,
       needsAttention:
         !other.gate.passed &&
-        (report === null || (answerIn(other) !== answerIn(report) && changeSince(other, report) === null)),
+        (report === null ||
+          (shortAnswerOf(other) !== shortAnswerOf(report) && changeSince(other, report) === null)),
       verdict: other.verdict,
-      answer: answerIn(other),
+      answer: shortAnswerOf(other),
       run: other.run.id,
       checkedAt: other.run.endedAt,
     })),
   }
 }
-
-/** The verdict for people, without the name of the cluster. */
-export const answerIn = (report: Report): string => waivedAnswerOf(report) ?? shortAnswerOf(report)
 
 /** What is different in the newer state, if nodes have changed. The findings of the report may contradict it. */
 const changeSince = (report: Report | null, status: StatusReport | null): string | null => {
@@ -107,18 +104,8 @@ const changeSince = (report: Report | null, status: StatusReport | null): string
 }
 
 /** The headline of a report with the title of the cluster. */
-export const namedHeadline = (name: string, report: Report): Headline => {
-  const title = titleOf(name, report)
-  const headline = headlineOf({ ...report, cluster: { ...report.cluster, name: title } })
-  const waived = waivedAnswerOf(report)
-  return waived === null ? headline : { ...headline, answer: `${title}: ${waived}` }
-}
-
-/** The headline of the last report, or that it is outdated. */
-export const currentHeadline = (
-  { name, title, answer, outdated }: ClusterSummary,
-  report: Report,
-): Headline => (outdated ? { answer: `${title}: ${answer}`, effect: '' } : namedHeadline(name, report))
+export const namedHeadline = (name: string, report: Report): Headline =>
+  headlineOf(report, titleOf(name, report))
 
 /** The configured name, because several clusters may have the same own name. Without a configuration, the own name. */
 const titleOf = (name: string, report: Report | null): string =>

@@ -1,5 +1,6 @@
 import { instantOf, messageOf, toErrorRecord } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
+import { shortAnswerOf } from '@restate-preflight/reporters'
 import type { History } from '@restate-preflight/history'
 import { type EarlierAlerts, stateFromEarlier } from './alerts/earlier-file.ts'
 import {
@@ -19,7 +20,6 @@ import { clustersIn, maxAgeIn, type Outlines, profilesIn } from './fleet/outline
 import type { LiveClusters } from './live.ts'
 import type { SelfReport } from './self-report.ts'
 import type { WatchedCluster, Schedule } from './setup.ts'
-import { answerIn } from './summary.ts'
 import { checkKey, type Turn } from './task.ts'
 
 /** What the tasks about clusters use. */
@@ -99,7 +99,7 @@ export const show = (
   const { report: first = null, others = [] } = live.get(name) ?? {}
   const before = isFirst ? first : others.find(({ run }) => run.profile === profile)
   if (report.verdict !== before?.verdict)
-    log(`${name}${isFirst ? '' : ` (${profile})`}: ${report.verdict}, ${answerIn(report)}`)
+    log(`${name}${isFirst ? '' : ` (${profile})`}: ${report.verdict}, ${shortAnswerOf(report)}`)
   live.update(
     name,
     isFirst ? { status: report, report } : { others: [...others.filter((one) => one !== before), report] },

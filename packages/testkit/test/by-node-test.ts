@@ -31,4 +31,4 @@ checkTester(led, {
   ],
 })
 
-pluginTester(definePlugin('sample', [led], { page: async () => page }))
+pluginTester(definePlugin('sample', [led], { page: async () => page }), { snapshots: [clusterBuilder()] })

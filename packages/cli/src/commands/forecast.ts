@@ -1,7 +1,7 @@
 import { PreflightCommand } from '../running/base-command.ts'
 import { configFlags, outputFlags, recordFlags } from '../flags/flags.ts'
 import { recordedClusterFlags } from '../history/flags.ts'
-import { historySettings } from '../history/history-settings.ts'
+import { withConfiguredName, historySettings } from '../history/history-settings.ts'
 import { parseOutputs, writeReport } from '../output/outputs.ts'
 import { standardStreams } from '../output/streams.ts'
 
@@ -27,6 +27,8 @@ export default class Forecast extends PreflightCommand {
     const { recordedForecasts } = await import('../history/open-recorded.ts')
     const report = await recordedForecasts(settings)
     const { forecastPretty } = await import('@restate-preflight/reporters')
-    writeReport(outputs, standardStreams(flags['no-color']).stdout, report, forecastPretty)
+    writeReport(outputs, standardStreams(flags['no-color']).stdout, report, (shown, style) =>
+      forecastPretty(withConfiguredName(shown, settings), style),
+    )
   }
 }

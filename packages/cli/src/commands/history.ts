@@ -5,7 +5,7 @@ import { PreflightCommand } from '../running/base-command.ts'
 import { lastFlag, startOf } from '../flags/last-flag.ts'
 import { configFlags, outputFlags, recordFlags } from '../flags/flags.ts'
 import { recordedClusterFlags } from '../history/flags.ts'
-import { historySettings } from '../history/history-settings.ts'
+import { withConfiguredName, historySettings } from '../history/history-settings.ts'
 import { parseOutputs, writeReport } from '../output/outputs.ts'
 import { standardStreams } from '../output/streams.ts'
 
@@ -47,11 +47,9 @@ export default class History extends PreflightCommand {
     const { recordedHistory } = await import('../history/open-recorded.ts')
     const report = await recordedHistory(settings, from, page)
     const { historyPretty, metadataHistoryPretty } = await import('@restate-preflight/reporters')
-    writeReport(
-      outputs,
-      standardStreams(flags['no-color']).stdout,
-      report,
-      flags.metadata ? metadataHistoryPretty : historyPretty,
+    const pretty = flags.metadata ? metadataHistoryPretty : historyPretty
+    writeReport(outputs, standardStreams(flags['no-color']).stdout, report, (shown, style) =>
+      pretty(withConfiguredName(shown, settings), style),
     )
   }
 }

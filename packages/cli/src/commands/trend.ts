@@ -3,7 +3,7 @@ import * as Flags from '@oclif/core/flags'
 import { PreflightCommand } from '../running/base-command.ts'
 import { configFlags, formatFlag, outputFlags, recordFlags } from '../flags/flags.ts'
 import { recordedClusterFlags } from '../history/flags.ts'
-import { historySettings } from '../history/history-settings.ts'
+import { withConfiguredName, historySettings } from '../history/history-settings.ts'
 import { lastFlag, startOf } from '../flags/last-flag.ts'
 import { parseOutputs, writeOutput } from '../output/outputs.ts'
 import { standardStreams } from '../output/streams.ts'
@@ -54,10 +54,11 @@ export default class Trend extends PreflightCommand {
     const report = await recordedTrend(settings, query)
     const { json, trendPretty, trendSvg } = await import('@restate-preflight/reporters')
     const { width, color } = standardStreams(flags['no-color']).stdout
+    const named = withConfiguredName(report, settings)
     const texts = {
-      pretty: (file: string | null) => trendPretty(report, { width, color: color && file === null }),
+      pretty: (file: string | null) => trendPretty(named, { width, color: color && file === null }),
       json: () => json(report),
-      svg: () => trendSvg(report),
+      svg: () => trendSvg(named),
     }
     for (const { format, file } of outputs) writeOutput(texts[format](file), file)
   }

@@ -17,3 +17,12 @@ export const historySettings = (config: LoadedConfig, flags: SettingFlags): Sett
     ? resolve(flags)
     : { ...resolve({ ...flags, cluster: undefined }), cluster, addresses: [], adminUrl: null }
 }
+
+/** For people, a report of the history has the configured name of its cluster. JSON keeps the cluster's own name. */
+export const withConfiguredName = <R extends { readonly cluster: string }>(
+  report: R,
+  settings: Settings,
+): R => ({
+  ...report,
+  cluster: settings.cluster ?? report.cluster,
+})

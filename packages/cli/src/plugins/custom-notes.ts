@@ -1,7 +1,7 @@
 import type { Settings } from '@restate-preflight/config'
 import { agree, type Check, counted, type Finding, list } from '@restate-preflight/core'
 import { compareSeverity, type Judgement, pluginOf, standingOf } from '@restate-preflight/core/host'
-import { type PlannedCheck, refusesFrom, type Report } from '@restate-preflight/engine'
+import { type CustomNotes, type PlannedCheck, refusesFrom, type Report } from '@restate-preflight/engine'
 import type { Prepared } from '../check/prepare.ts'
 import { customChecksIn, isGateProfile } from './custom-plugins.ts'
 import { type PowerlessCheck, stoppingSettings } from './stopping-settings.ts'
@@ -13,21 +13,54 @@ export const withCustomNotes = (report: Report, prepared: Prepared, settings: Se
   const ran = report.checks.filter(
     ({ id, targets }) => targets.judged > 0 && all.some((one) => one.id === id),
   ).length
+  const gaps = all.flatMap((check) => gapInGate(check, report, prepared, settings) ?? [])
+  const notesOn = (shown: readonly GateGap[]): CustomNotes => {
+    const notes = notesAbout(all, ran, (check) => shown.find((one) => one.check === check) ?? null)
+    const powerless = shown.filter(({ isConfigurable }) => isConfigurable)
+    const configuration = stoppingSettings(powerless, settings, prepared.config)
+    return { notes, ...(configuration.length > 0 && { configuration }) }
+  }
+  const unintended = gaps.filter(({ isWarning }) => !isWarning)
+  const brief = unintended.length < gaps.length ? { withoutWarnings: notesOn(unintended) } : {}
+  return { ...report, customChecks: { ran, ...notesOn(gaps), ...brief } }
+}
+
+interface GateGap extends Gap, PowerlessCheck {
+  /** Whether its author or the configuration has chosen a severity that does not stop the gate. */
+  readonly isWarning: boolean
+}
+
+const gapInGate = (check: Check, report: Report, prepared: Prepared, settings: Settings): GateGap | null => {
   const { planned: ofCluster, ofDeployment = [] } = prepared.plan
-  const powerless: PowerlessCheck[] = []
-  const notes = notesAbout(all, ran, (check) => {
-    const asked = ofDeployment.find((one) => one.check === check)
-    const planned = asked ?? ofCluster.find((one) => one.check === check)
-    const findings = report.findings.filter((one) => one.check === check.id && couldCount(one))
-    const gap =
-      planned === undefined
-        ? whyNotPlanned(check, prepared, settings)
-        : whyNotCounted(planned, findings, report, asked === undefined ? settings.failOn : refusesFrom)
-    if (gap?.isConfigurable === true) powerless.push({ check, isSelected: planned !== undefined, findings })
-    return gap
-  })
-  const configuration = stoppingSettings(powerless, settings, prepared.config)
-  return { ...report, customChecks: { ran, notes, ...(configuration.length > 0 && { configuration }) } }
+  const asked = ofDeployment.find((one) => one.check === check)
+  const planned = asked ?? ofCluster.find((one) => one.check === check)
+  const findings = report.findings.filter((one) => one.check === check.id && couldCount(one))
+  if (planned === undefined)
+    return {
+      ...whyNotPlanned(check, prepared, settings),
+      check,
+      findings,
+      isSelected: false,
+      isWarning: false,
+    }
+  const limit = asked === undefined ? settings.failOn : refusesFrom
+  const gap = whyNotCounted(planned, findings, report, limit)
+  return (
+    gap && { ...gap, check, findings, isSelected: true, isWarning: isMeantToWarn(planned, findings, limit) }
+  )
+}
+
+/** Medium is the default severity, so it only shows an intention if it is configured. */
+const isMeantToWarn = (
+  planned: PlannedCheck,
+  [worst]: readonly Finding[],
+  limit: Settings['failOn'],
+): boolean => {
+  if (worst === undefined || limit === 'never' || compareSeverity(worst.severity, limit) >= 0) return false
+  const configured = planned.messages?.[worst.message] ?? planned.severity
+  return configured === undefined
+    ? compareSeverity(worst.severity, 'medium') < 0
+    : configured === worst.severity
 }
 
 /** Whether only its severity or the profile can keep a finding from counting. */

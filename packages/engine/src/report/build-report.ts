@@ -68,6 +68,7 @@ export interface ReportInput {
     readonly profile: string
     /** The cluster of the configuration; null if only addresses were given. */
     readonly cluster?: string | null | undefined
+    readonly isFromFile?: boolean
     readonly abortedBy: AbortCause | null
   }
   readonly policy: GatePolicy
@@ -139,6 +140,7 @@ export const buildReport = (input: ReportInput): Report => {
       id,
       profile,
       cluster,
+      ...(cluster !== null && seen.name !== null && input.run.isFromFile === true && { isFromFile: true }),
       aborted: abortedBy !== null,
       startedAt: snapshot.takenAt,
       endedAt: snapshot.endedAt,

@@ -129,12 +129,14 @@ const whyNoGrade = ({ name, checks, lowering, isCovered }: PluginResults, report
   return name === 'services' ? whyNothingToExamine(report) : null
 }
 
-/** The checks of services pass if they find no bad call, which says nothing without calls. */
+/** The checks of services pass if they find no bad call, which says nothing until a call has ended. */
 const whyNothingToExamine = ({ cluster: { services }, scope }: Report): string | null => {
   if (services?.count === 0) return 'no service is registered'
   if (scope?.services.status === 'examined' && scope.services.isInDoubt === true)
     return 'the calls were not read'
-  return services?.traffic?.handlers.every(({ calls }) => calls === 0) === true ? 'no calls to check' : null
+  const handlers = services?.traffic?.handlers
+  if (handlers === undefined || handlers.some(({ calls, open }) => calls > open)) return null
+  return handlers.every(({ calls }) => calls === 0) ? 'no calls to check' : 'only open calls to check'
 }
 
 /** The most frequent reason. Checks that were selected say more than those that were not. */

@@ -48,6 +48,8 @@ export interface Report {
     readonly profile: string
     /** Name of the cluster in the configuration; null if only addresses were given. */
     readonly cluster: string | null
+    /** Set if `cluster` is, but the run has checked a saved snapshot that names its own cluster, which may be another. */
+    readonly isFromFile?: true
     readonly startedAt: Instant
     readonly endedAt: Instant
     /** Whether the run was interrupted or timed out. The report is then incomplete. */
@@ -68,14 +70,7 @@ export interface Report {
   /** What a pass rests on. Missing in reports of earlier versions. */
   readonly evidence?: PartitionEvidence | undefined
   /** Missing without custom plugins. */
-  readonly customChecks?: {
-    /** The number of custom checks that have a result. */
-    readonly ran: number
-    /** In sentences: how many ran, which did not run or do not count, and how to change that. */
-    readonly notes: readonly string[]
-    /** Lines of YAML with which the checks in the notes would stop the gate. Missing if there is nothing to change. */
-    readonly configuration?: readonly string[]
-  }
+  readonly customChecks?: CustomChecksReport
   /** Missing unless checks with `required: true` in the configuration were skipped, because the run does not reach what they read. */
   readonly skippedRequired?: {
     /** Their IDs. */
@@ -104,6 +99,22 @@ export interface Report {
   readonly checks: readonly CheckReport[]
   readonly findings: readonly Finding[]
   readonly errors: readonly ErrorRecord[]
+}
+
+/** Which custom checks ran and count. */
+export interface CustomChecksReport extends CustomNotes {
+  /** The number of custom checks that have a result. */
+  readonly ran: number
+  /** The notes without the checks that are only meant to warn. Missing if there are no such checks. */
+  readonly withoutWarnings?: CustomNotes
+}
+
+/** What a reader should know about custom checks. */
+export interface CustomNotes {
+  /** In sentences: how many ran, which did not run or do not count, and how to change that. */
+  readonly notes: readonly string[]
+  /** Lines of YAML with which the checks in the notes would stop the gate. Missing if there is nothing to change. */
+  readonly configuration?: readonly string[]
 }
 
 /** Why a run could not use the history. */

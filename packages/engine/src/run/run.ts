@@ -72,7 +72,13 @@ const decideReport = (input: RunInput): Decide<RunResult, RunProgress> => {
       waivers,
       withStore: input.withStore ?? needs.includes(facts.memberReads),
       nowMs: now.nowMs,
-      run: { id: input.runId, profile: input.profile, cluster: input.cluster, abortedBy },
+      run: {
+        id: input.runId,
+        profile: input.profile,
+        cluster: input.cluster,
+        isFromFile: !input.source.live,
+        abortedBy,
+      },
       snapshot: wholeRun(
         snapshot,
         timeline.reads.map((read) => read.snapshot),

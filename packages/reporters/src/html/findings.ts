@@ -12,7 +12,8 @@ import { findingHistoryText } from '../finding-history.ts'
 import { findingTexts } from '../finding-text.ts'
 import { namesIn } from '../node-names.ts'
 import { severityMarks } from '../pretty/marks.ts'
-import { countedFirst, standingText } from '../standing.ts'
+import { standingText } from '../standing.ts'
+import type { Summary } from '../summary/summary.ts'
 import { glyph, html, prose, section, wideTable, type Markup } from './markup.ts'
 
 const maxFindings = 100
@@ -20,37 +21,35 @@ const maxSteps = 20
 const maxEvidence = 20
 const maxValue = 300
 
-/** Whether a page shows a finding without a click: it lowers the grade, or would without its waiver. */
-export const isProminent = (finding: Finding): boolean =>
-  isCounted({ ...finding, advisory: undefined, waiver: null })
-
-/** Notes, consequences and transient findings are collapsed. */
-export const findingsSection = (report: Report): Markup => {
-  const findings = countedFirst(report.findings)
-  const left = findings.length - maxFindings
-  if (findings.length === 0) return section('findings', 'Findings', html`<p>None.</p>`)
-  const { shown = [], others } = Object.groupBy(findings.slice(0, maxFindings), (finding) =>
-    isProminent(finding) ? 'shown' : 'others',
-  )
-  return section(
+export const findingsSection = (report: Report, summary: Summary): Markup =>
+  section(
     'findings',
     'Findings',
-    shown.map((finding) => findingCard(finding, report)),
-    others === undefined
-      ? null
-      : html`<details>
-          <summary>
-            ${counted(others.length, 'finding')} that ${agree(others.length, 'does', 'do')} not affect the
-            result
-          </summary>
-          ${others.map((finding) => findingCard(finding, report))}
-        </details>`,
-    left > 0
-      ? html`<p class="note">
-          ${counted(left, 'more finding')} are not shown. To see all of them, use <code>-o json</code>.
-        </p>`
-      : null,
+    report.findings.length === 0 ? html`<p>None.</p>` : findingCards(report, summary),
   )
+
+/** At most `limit` findings. Notes, consequences and transient findings are collapsed. */
+export const findingCards = (
+  report: Report,
+  { findings }: Summary,
+  limit = maxFindings,
+  urlOfCheck?: (id: string) => string,
+): Markup => {
+  const card = (finding: Finding): Markup => findingCard(finding, report, urlOfCheck?.(finding.check))
+  const shown = [...findings.open, ...findings.waived].slice(0, limit)
+  const others = findings.others.slice(0, limit - shown.length)
+  const left = report.findings.length - shown.length - others.length
+  const collapsed = html`<details id="others">
+    <summary>
+      ${counted(others.length, 'finding')} that ${agree(others.length, 'does', 'do')} not affect the result
+    </summary>
+    ${others.map(card)}
+  </details>`
+  const note = html`<p class="note">
+    ${counted(left, 'more finding')} ${agree(left, 'is', 'are')} not shown. To see all of them, use
+    <code>-o json</code>.
+  </p>`
+  return html`${shown.map(card)}${others.length > 0 ? collapsed : null}${left > 0 ? note : null}`
 }
 
 /** What to do about the state of the cluster, without the steps that a finding has. */
@@ -95,7 +94,7 @@ export const findingCard = (finding: Finding, report: Report, checkUrl?: string)
 }
 
 /** Optional steps are collapsed. */
-const stepList = (actions: readonly Action[]): Markup => {
+export const stepList = (actions: readonly Action[]): Markup => {
   const { main, optional } = Object.groupBy(actions, (one) => (one.optional === true ? 'optional' : 'main'))
   const item = ({ text, command }: Action): Markup =>
     html`<li>

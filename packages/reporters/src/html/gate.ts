@@ -6,7 +6,12 @@ import { html, type Markup, prose, section } from './markup.ts'
 const maxReasons = 20
 
 /** The exit code and its reasons. Several findings of a check have the same reason. */
-export const gateSection = ({ gate, grade, verdict, coverage, cluster: { lifecycle } }: Report): Markup => {
+export const gateSection = (
+  { gate, grade, verdict, coverage, cluster: { lifecycle } }: Report,
+  isVerbose: boolean,
+): Markup => {
+  const score = html`<dt>Verdict</dt>
+    <dd>${verdict}, ${gradeText(grade)}${grade.score === null ? '' : ' of 100'}</dd>`
   const reasons = [...new Set(gate.reasons.map(({ text }) => text))].slice(0, maxReasons)
   return section(
     'gate',
@@ -15,9 +20,7 @@ export const gateSection = ({ gate, grade, verdict, coverage, cluster: { lifecyc
       <dt>Exit code</dt>
       <dd>${gate.exitCode}</dd>
       ${reasons.length === 0 ? null : html`<dt>${gate.passed ? 'Notes' : 'Reasons'}</dt>`}
-      ${reasons.map((text) => html`<dd>${prose(text)}</dd>`)}
-      <dt>Verdict</dt>
-      <dd>${verdict}, ${gradeText(grade)}${grade.score === null ? '' : ' of 100'}</dd>
+      ${reasons.map((text) => html`<dd>${prose(text)}</dd>`)} ${isVerbose ? score : null}
       <dt>Coverage</dt>
       <dd>${percent(coverage)}%</dd>
       <dt>State of the cluster</dt>

@@ -1,11 +1,12 @@
 import type { Report } from '@restate-preflight/engine'
-import { checkedPlugins, gradeScale, uncheckedPlugins, uncheckedText } from '../summary/plugin-lines.ts'
+import { checkedPlugins, gradeScale } from '../summary/plugin-lines.ts'
+import type { Summary } from '../summary/summary.ts'
 import { printable } from '../pretty/printable.ts'
 import { glyph, html, type Markup, prose } from './markup.ts'
 
 /** A tile for each plugin with its grade and counts, and the scale of grades. Null if the report has no checks. */
-export const gradeTiles = (report: Report): Markup | null => {
-  const graded = checkedPlugins(report).map(
+export const gradeTiles = (summary: Summary): Markup | null => {
+  const graded = summary.plugins.map(
     ({ name, grade, reason, mark, parts }) =>
       html`<li class="${mark.tone}">
         <b
@@ -17,11 +18,11 @@ export const gradeTiles = (report: Report): Markup | null => {
         ${reason === null ? null : html`<span class="why">No grade: ${reason}.</span>`}
       </li>`,
   )
-  const unchecked = uncheckedPlugins(report).map(
+  const unchecked = summary.unchecked.map(
     (group) =>
       html`<li class="faint">
         <b>${glyph('–')}</b> <strong>${group.names.join(', ')}</strong>
-        <span>${prose(uncheckedText(group))}</span>
+        <span>${prose(group.text)}</span>
       </li>`,
   )
   if (graded.length + unchecked.length === 0) return null

@@ -1,9 +1,10 @@
 import type { Report } from '@restate-preflight/engine'
-import { headlineOf } from '../summary/headline.ts'
+import { summarize, type Summary } from '../summary/summary.ts'
 import { withNamedServers } from '../node-names.ts'
 import { printable } from '../pretty/printable.ts'
 import type { Reporter } from '../reporter.ts'
-import { checksSection, gapsSection } from './checks.ts'
+import { checksSection } from './checks.ts'
+import { gapsSection } from './gaps.ts'
 import { findingsSection, stepsSection } from './findings.ts'
 import { gateSection } from './gate.ts'
 import { gradeTiles } from './grades.ts'
@@ -21,10 +22,10 @@ import { waiversSection } from './waivers.ts'
  * The report as a single HTML file without scripts or external resources, which a content security policy enforces. Supports light
  * and dark mode, phones, printing and keyboards.
  */
-export const html: Reporter = (original) => {
+export const html: Reporter = (original, { verbose = false } = {}) => {
   const report = withNamedServers(printable(original))
-  const sections = sectionsOf(report)
-  const title = headlineOf(report).answer
+  const summary = summarize(report, { verbose })
+  const sections = sectionsOf(report, summary, verbose)
   const footer = [
     `${report.tool.name} ${report.tool.version}`,
     `run ${report.run.id}`,
@@ -38,13 +39,13 @@ export const html: Reporter = (original) => {
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
-<title>${title}</title>
+<title>${summary.answer}</title>
 ${styles}
 </head>
 <body>
 <a class="skip" href="#findings">Skip to the findings</a>
-${header(report)}
-${gradeTiles(report)}
+${header(report, summary)}
+${gradeTiles(summary)}
 <nav aria-label="Contents"><ul>${sections.map(
     ({ id, name }) => template`<li><a href="#${id}">${name}</a></li>`,
   )}</ul></nav>
@@ -65,12 +66,12 @@ interface Section {
 }
 
 /** Sections without content are omitted. */
-const sectionsOf = (report: Report): readonly Section[] => {
+const sectionsOf = (report: Report, summary: Summary, isVerbose: boolean): readonly Section[] => {
   const sections: readonly (readonly [string, string, Markup | null])[] = [
-    ['findings', 'Findings', findingsSection(report)],
+    ['findings', 'Findings', findingsSection(report, summary)],
     ['steps', 'Next steps', stepsSection(report)],
-    ['gate', 'Gate', gateSection(report)],
-    ['gaps', 'Unknown checks', gapsSection(report)],
+    ['gaps', 'Not checked', gapsSection(report, summary)],
+    ['gate', 'Gate', gateSection(report, isVerbose)],
     ['waivers', 'Waivers', waiversSection(report)],
     ['nodes', 'Nodes', nodesSection(report)],
     ['registered', 'Services', registeredSection(report)],

@@ -1,23 +1,16 @@
-import { isIncomplete, type Report } from '@restate-preflight/engine'
+import type { Report } from '@restate-preflight/engine'
 import { counted, type Finding } from '@restate-preflight/core'
 import { actionText, capitalized, standingOf } from '@restate-preflight/core/host'
-import { headlineOf } from '../summary/headline.ts'
 import { changesTitle } from '../changes.ts'
-import { targetText, verdictGlyphs } from '../phrases.ts'
-import {
-  checkedPlugins,
-  configurationAdvice,
-  gradeScale,
-  uncheckedPlugins,
-  uncheckedText,
-} from '../summary/plugin-lines.ts'
+import { gradeText, targetText } from '../phrases.ts'
 import { printable } from '../pretty/printable.ts'
 import type { Reporter } from '../reporter.ts'
 import { clipped } from '../clipped.ts'
 import { findingTexts } from '../finding-text.ts'
-import { gradedResultText, shownVerdict } from '../summary/result.ts'
-import { countedFirst, standingText } from '../standing.ts'
-import { suitesOf } from '../test-case.ts'
+import { standingText } from '../standing.ts'
+import { describeError, type Omission } from '../summary/omissions.ts'
+import { gradeScale } from '../summary/plugin-lines.ts'
+import { summarize, type Summary } from '../summary/summary.ts'
 import { code, inline, listItem, table } from './escape.ts'
 
 /** GitHub accepts comments of up to 65,536 characters. */
@@ -26,26 +19,29 @@ const commentLength = 60_000
 const summaryLength = 340_000
 const maxRows = 30
 const maxText = 400
+/** It can have an error and a list of checks. */
+const maxOmission = 1_000
 /** The command of a step can contain a query, or the IDs of calls. */
 const maxStep = 10_000
 
 /** The report as a comment on a pull request. */
-export const markdown: Reporter = (report) => within(report, commentLength)
+export const markdown: Reporter = (report, options) => within(report, commentLength, options?.verbose)
 
 /** The report as the summary of a step in GitHub Actions, limited to 1 MiB. */
 export const stepSummary: Reporter = (report) => within(report, summaryLength)
 
 /** Includes as many blocks as possible, the most important ones first, and notes what was omitted. */
-const within = (original: Report, maxLength: number): string => {
+const within = (original: Report, maxLength: number, verbose = false): string => {
   const report = printable(original)
-  const findings = countedFirst(report.findings)
-  const full = findings.filter((finding) => standingOf(finding) === 'counted')
+  const summary = summarize(report, { verbose })
+  const { open: full, waived, others } = summary.findings
   const head = [
-    ...heading(report),
-    ...findingsTable(findings, report),
-    ...customChecks(report),
+    ...heading(report, summary),
+    ...(verbose ? [gateLine(report)] : []),
+    ...findingsTable([...full, ...waived, ...others], report),
+    ...[...summary.errors.map(describeError), ...summary.omissions].flatMap(omissionBlocks),
     ...changeList(report),
-    ...gaps(report),
+    ...unknownTable(summary),
   ]
   const details: string[] = []
   let length = head.join('\n\n').length + noteRoom
@@ -67,16 +63,17 @@ const noteRoom = 1_000
 
 const safe = (text: string): string => inline(clipped(text, maxText))
 
-const heading = (report: Report): readonly string[] => {
-  const { cluster, gate } = report
+const gateLine = ({ verdict, grade, gate }: Report): string =>
+  `Gate: ${safe([`${verdict}, ${gradeText(grade)}`, ...gate.reasons.map(({ text }) => text)].join('; '))}.`
+
+const heading = ({ cluster }: Report, summary: Summary): readonly string[] => {
   const { nextSteps } = cluster.lifecycle
-  const { answer, effect } = headlineOf(report)
+  const { mark, answer, effect, caveats, result } = summary
   return [
-    `## ${verdictGlyphs[shownVerdict(report)]} ${safe(answer)}`,
-    safe(effect),
-    `### ${safe(gradedResultText(report))}`,
-    ...pluginTable(report),
-    ...(gate.reasons.length === 0 ? [] : [`Gate: ${safe(gate.reasons.map(({ text }) => text).join('; '))}.`]),
+    `## ${mark.glyph} ${safe(answer)}`,
+    [effect, ...caveats].map(safe).join(' '),
+    `### ${safe(result.text)}`,
+    ...pluginTable(summary),
     ...(nextSteps.length === 0
       ? []
       : [
@@ -112,44 +109,39 @@ const aside = (finding: Finding, report: Report): string => {
   return standing === '' ? '' : `_(${safe(standing)})_`
 }
 
-const gaps = (report: Report): readonly string[] => {
-  const cases = suitesOf(report).flatMap((suite) => suite.cases)
-  const open = cases.filter(({ check }) => isIncomplete(check))
+const unknownTable = ({ unknown: open }: Summary): readonly string[] => {
   if (open.length === 0) return []
   const left = open.length - maxRows
   return [
     '### Unknown checks',
     table(
       ['Check', 'Why'],
-      open.slice(0, maxRows).map(({ check }) => [code(check.id), safe(check.reason ?? 'no reason given')]),
+      open.slice(0, maxRows).map((check) => [code(check.id), safe(check.reason ?? 'no reason given')]),
     ),
     ...(left > 0 ? [`and ${counted(left, 'more check')}.`] : []),
   ]
 }
 
-const pluginTable = (report: Report): readonly string[] => {
+const pluginTable = ({ plugins, unchecked }: Summary): readonly string[] => {
   const rows = [
-    ...checkedPlugins(report).map(({ name, grade, reason, mark, parts }) => [
+    ...plugins.map(({ name, grade, reason, mark, parts }) => [
       `${mark.glyph} ${safe(name)}`,
       grade === null ? 'none' : `**${grade}**`,
       safe([...parts, reason].filter((part) => part !== null).join(' · ')),
     ]),
-    ...uncheckedPlugins(report).map((group) => [
-      `– ${safe(group.names.join(', '))}`,
-      'none',
-      safe(uncheckedText(group)),
-    ]),
+    ...unchecked.map((group) => [`– ${safe(group.names.join(', '))}`, 'none', safe(group.text)]),
   ]
   return rows.length === 0
     ? ['No check was run.']
     : [table(['Plugin', 'Grade', 'Checks'], rows), `_${gradeScale}_`]
 }
 
-/** The notes about custom checks are part of the heading. */
-const customChecks = ({ customChecks: custom }: Report): readonly string[] =>
-  custom?.configuration === undefined
-    ? []
-    : [listItem('-', configurationAdvice, custom.configuration, 'yaml')]
+const omissionBlocks = ({ text, details = [], steps = [], setting }: Omission): readonly string[] => [
+  inline(clipped(text, maxOmission)),
+  ...details.map(safe),
+  ...steps.map((step) => listItem('-', safe(actionText(step)))),
+  ...(setting === undefined ? [] : [listItem('-', setting.advice, setting.lines, 'yaml')]),
+]
 
 const changeList = ({ changes }: Report): readonly string[] => {
   if (changes === undefined) return []

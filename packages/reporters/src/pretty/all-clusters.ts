@@ -4,11 +4,12 @@ import { standingOf } from '@restate-preflight/core/host'
 import { answerOf } from '../summary/headline.ts'
 import type { ReporterOptions } from '../reporter.ts'
 import { shownVerdict } from '../summary/result.ts'
+import { markOf } from '../summary/summary.ts'
 import { isUntroubled, statusMark } from './failures.ts'
 import { sizeOf } from './header.ts'
 import { hanging, padEnd, visibleWidth, wrap } from './layout.ts'
 import { beside, joinBlocks, pageOf, textWidth, type Block, type ScreenMark, type Page } from './page.ts'
-import { markOf, pretty } from './pretty.ts'
+import { pretty } from './pretty.ts'
 import { printable } from './printable.ts'
 import { statusPretty } from './status.ts'
 
@@ -18,6 +19,7 @@ export const allPretty = ({ reports }: AllClustersReport, options: ReporterOptio
     printable(reports).map((report) => ({
       report,
       mark: markOf(report),
+      grade: report.grade.letter ?? '–',
       text: shortAnswerOf(report),
       hasProblem: needsAttention(report),
       details: pretty(report, options),
@@ -58,6 +60,8 @@ export const allStatusPretty = ({ reports }: AllClustersStatus, options: Reporte
 interface Row {
   readonly report: StatusReport
   readonly mark: Pick<ScreenMark, 'glyph' | 'tone'>
+  /** Missing for a status. */
+  readonly grade?: string
   readonly text: string
   readonly hasProblem: boolean
   readonly details: string
@@ -84,8 +88,9 @@ const attentionText = (problems: number): string => {
 
 const nameOf = ({ run }: StatusReport): string => run.cluster ?? ''
 
-const rowLines = (page: Page, { report, mark, text }: Row, nameWidth: number): Block => {
-  const head = `${page.style[mark.tone](mark.glyph)} ${page.style.strong(padEnd(nameOf(report), nameWidth))}  `
+const rowLines = (page: Page, { report, mark, grade, text }: Row, nameWidth: number): Block => {
+  const letter = grade === undefined ? '' : `${page.style[mark.tone](grade)}  `
+  const head = `${page.style[mark.tone](mark.glyph)} ${page.style.strong(padEnd(nameOf(report), nameWidth))}  ${letter}`
   const lines = hanging(head, wrap(text, textWidth(page) - visibleWidth(head)))
   const withSize = beside(page, lines, sizeOf(report.cluster))
   // The size is not worth a line of its own.

@@ -1,4 +1,5 @@
 import type { StatusReport } from '@restate-preflight/engine'
+import { describeRefusals } from '../summary/reservations.ts'
 import { severityMarks } from './marks.ts'
 import { stateMarks } from './header.ts'
 import { beside, title, type Block, type ScreenMark, type Page } from './page.ts'
@@ -14,7 +15,8 @@ export const statusMark = (report: StatusReport): Pick<ScreenMark, 'glyph' | 'to
   const { state } = report.cluster.lifecycle
   if (state !== 'serving') return stateMarks[state]
   if (!isUntroubled(report)) return { glyph: '✗', tone: 'bad' }
-  if (report.cluster.store?.weakness != null) return { glyph: '▲', tone: 'warning' }
+  if (report.cluster.store?.weakness != null || describeRefusals(report) !== null)
+    return { glyph: '▲', tone: 'warning' }
   return report.unknownChecks === undefined ? stateMarks.serving : { glyph: '?', tone: 'notice' }
 }
 

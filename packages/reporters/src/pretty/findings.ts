@@ -4,7 +4,8 @@ import { standingOf } from '@restate-preflight/core/host'
 import { findingHistoryText } from '../finding-history.ts'
 import { findingTexts, plainStepParts, severityHint } from '../finding-text.ts'
 import { namesIn } from '../node-names.ts'
-import { countedFirst, standingText } from '../standing.ts'
+import { standingText } from '../standing.ts'
+import type { Summary } from '../summary/summary.ts'
 import { hanging, wrap } from './layout.ts'
 import { severityMarks } from './marks.ts'
 import {
@@ -28,16 +29,15 @@ const indent = 6
  * A block for each finding that counts or is advisory: the problem, its targets and the steps to fix it. Waived findings are shown as a title with
  * the reason. All others are only counted, or omitted, unless `verbose` is set.
  */
-export const findingBlocks = (page: Page, report: Report, problemsOnly: boolean): readonly Block[] => {
-  const shown = countedFirst(report.findings).filter((finding) => {
-    const standing = standingOf(finding)
-    return (
-      page.verbose ||
-      standing === 'counted' ||
-      standing === 'advisory' ||
-      (standing === 'waived' && !problemsOnly)
-    )
-  })
+export const findingBlocks = (
+  page: Page,
+  report: Report,
+  { findings }: Summary,
+  problemsOnly: boolean,
+): readonly Block[] => {
+  const shown = [...findings.open]
+  if (page.verbose || !problemsOnly) shown.push(...findings.waived)
+  if (page.verbose) shown.push(...findings.others)
   const ofChecks = Map.groupBy(shown, ({ check }) => check)
   return shown.flatMap((finding) => {
     const ofCheck = ofChecks.get(finding.check) ?? []
@@ -51,8 +51,8 @@ export const findingBlocks = (page: Page, report: Report, problemsOnly: boolean)
 const maxNotes = 3
 
 /** The titles of the first info findings. With `verbose`, they are shown like other findings instead. */
-export const noteLines = (page: Page, { findings }: Report): Block => {
-  const notes = page.verbose ? [] : findings.filter((finding) => standingOf(finding) === 'info')
+export const noteLines = (page: Page, { findings }: Summary): Block => {
+  const notes = page.verbose ? [] : findings.others.filter((finding) => standingOf(finding) === 'info')
   const shown = notes.filter(
     ({ severitySetting }, index) => index < maxNotes || severitySetting !== undefined,
   )

@@ -1,17 +1,9 @@
-import { noFabricAddress } from '@restate-preflight/core/host'
-import type { Report } from '@restate-preflight/engine'
-import {
-  checkedPlugins,
-  configurationAdvice,
-  uncheckedPlugins,
-  uncheckedText,
-} from '../summary/plugin-lines.ts'
+import type { Summary } from '../summary/summary.ts'
 import { hanging, padEnd, padStart, visibleWidth, wrap, wrapParts } from './layout.ts'
-import { type Block, commandBlock, type Page, stepsBlock, textWidth } from './page.ts'
+import { type Block, type Page, textWidth } from './page.ts'
 
 /** A line for each plugin with its grade and counts. Those that were not checked for the same reason share a line. */
-export const pluginLines = (page: Page, report: Report): Block => {
-  const plugins = checkedPlugins(report)
+export const pluginLines = (page: Page, { plugins, unchecked }: Summary): Block => {
   const nameWidth = Math.max(0, ...plugins.map(({ name }) => name.length))
   const graded = plugins.flatMap(({ name, grade, reason, mark, parts }) => {
     const paint = page.style[mark.tone]
@@ -30,24 +22,10 @@ export const pluginLines = (page: Page, report: Report): Block => {
       ),
     )
   })
-  const unchecked = uncheckedPlugins(report).flatMap((group) => {
-    const lines = [...wrap(`${group.names.join(', ')}: ${uncheckedText(group)}`, textWidth(page) - 4)]
-    if (group.reason === noFabricAddress) lines.push('To check them, pass a node with -s.')
+  const others = unchecked.flatMap((group) => {
+    const lines = [...wrap(`${group.names.join(', ')}: ${group.text}`, textWidth(page) - 4)]
+    if (group.advice !== null) lines.push(group.advice)
     return hanging('  – ', lines).map(page.style.faint)
   })
-  return [...graded, ...unchecked]
-}
-
-/** Which custom checks did not run or do not count, and the configuration that changes this. */
-export const customCheckLines = (page: Page, { customChecks }: Report): Block => {
-  const { notes = [], configuration } = customChecks ?? {}
-  // A single note only has the number of checks, which the line of their plugin shows.
-  if (notes.length < 2) return []
-  const lines = wrap(notes.join(' '), textWidth(page))
-  if (configuration === undefined) return lines
-  return [
-    ...lines,
-    ...stepsBlock(page, [{ text: configurationAdvice }]),
-    ...commandBlock(page, configuration, 2),
-  ]
+  return [...graded, ...others]
 }

@@ -14,6 +14,7 @@ import { printable } from './printable.ts'
 import { registrationLines } from './registration.ts'
 import { reviewLines } from './review.ts'
 import { subsystemLines } from './subsystems.ts'
+import { describeRefusals } from '../summary/reservations.ts'
 import { notExaminedText } from '../summary/headline.ts'
 
 /**
@@ -61,5 +62,7 @@ export const statusPretty = (original: StatusReport, options: ReporterOptions = 
 const gapsText = (report: StatusReport): string => {
   const count = report.unknownChecks?.length ?? 0
   const unknown = count === 0 ? '' : `Run \`check\` to see why ${counted(count, 'check')} could not run.`
-  return `${notExaminedText(report)} ${unknown}`.trim()
+  const refusals = describeRefusals(report)
+  const refused = refusals === null ? '' : `${capitalized(refusals)}.`
+  return [refused, notExaminedText(report), unknown].filter((text) => text !== '').join(' ')
 }

@@ -3,7 +3,7 @@ import { severities, type Finding, type Severity } from '@restate-preflight/core
 import { actionText, standingOf } from '@restate-preflight/core/host'
 import { findingText } from '../finding-text.ts'
 import { escapeControls } from '../json.ts'
-import { headlineOf } from '../summary/headline.ts'
+import { headlineForPrograms } from '../summary/headline.ts'
 import { printable } from '../pretty/printable.ts'
 import type { Reporter } from '../reporter.ts'
 import { resultText } from '../summary/result.ts'
@@ -58,7 +58,7 @@ export const sarif: Reporter = (original, options = {}) => {
           score: grade.score,
           coverage,
           state: cluster.lifecycle.state,
-          summary: `${headlineOf(report).answer} · ${resultText(report)}`,
+          summary: `${headlineForPrograms(report).answer} · ${resultText(report)}`,
         },
       },
     ],

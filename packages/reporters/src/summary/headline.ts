@@ -2,7 +2,12 @@ import { counted, list } from '@restate-preflight/core'
 import { isCounted } from '@restate-preflight/core/host'
 import { historyFailureTexts, type Report, type Scope } from '@restate-preflight/engine'
 import { clusterTitle } from '../phrases.ts'
-import { describeUnprovenCalls, findAdvisoryProblem } from './reservations.ts'
+import {
+  describeRefusals,
+  describeUnprovenCalls,
+  describeWaived,
+  findAdvisoryProblem,
+} from './reservations.ts'
 
 /** The first lines of every report format. They claim no more than the run has examined. */
 export interface Headline {
@@ -12,25 +17,25 @@ export interface Headline {
   readonly effect: string
 }
 
-export const headlineOf = (report: Report): Headline => {
+/** The headline for a message that has no other lines, such as an alert. */
+export const headlineOf = (report: Report, title = clusterTitle(report)): Headline => {
   const clause = clauseOf(report)
+  const sentences = [report.cluster.impact.effect, caveatsOf(report), ...(report.customChecks?.notes ?? [])]
   return {
-    answer:
-      clause === null
-        ? `${clusterTitle(report)} ${predicateOf(report)}`
-        : `${clusterTitle(report)}: ${clause}`,
-    effect: `${report.cluster.impact.effect} ${caveatsOf(report)}`.trim(),
+    answer: clause === null ? `${title} ${predicateOf(report)}` : `${title}: ${clause}`,
+    effect: sentences.filter((text) => text !== '').join(' '),
   }
 }
+
+/** Formats for programs call a cluster by its own name. */
+export const headlineForPrograms = (report: Report): Headline =>
+  headlineOf(report, clusterTitle({ ...report, run: { ...report.run, cluster: null } }))
 
 /** The answer without the name of the cluster. */
 export const answerOf = (report: Report): string => clauseOf(report) ?? predicateOf(report)
 
-/** What a result does not cover, in sentences: an outage that does not count, the parts that were not examined, and custom checks. */
-export const caveatsOf = (report: Report): string =>
-  [gapsOf(report), ...(report.customChecks?.notes ?? [])].join(' ').trim()
-
-const gapsOf = (report: Report): string => {
+/** What a result does not cover, in sentences: an outage that does not count, and the parts that were not examined. */
+export const caveatsOf = (report: Report): string => {
   const { gate, cluster, findings, run } = report
   if (cluster.impact.problem === null) return notExaminedText(report)
   if (!gate.passed) return ''
@@ -72,7 +77,11 @@ const clauseOf = (report: Report): string | null => {
   if (unproven !== null) return unproven
   const advisory = findAdvisoryProblem(report)
   if (advisory !== undefined) return asClause(advisory.summary)
+  const waived = describeWaived(report)
+  if (waived !== null) return asClause(waived)
   if (report.history?.failed === 'read') return historyFailureTexts.read
+  const refusals = describeRefusals(report)
+  if (refusals !== null) return refusals
   if (verdict === 'ok' && evidence?.isNeeded === false) return passedChecksText(report)
   if (verdict === 'degraded' && cluster.store?.weakness != null)
     return `the store works, but ${cluster.store.weakness}`

@@ -1,20 +1,33 @@
-import { agree, list } from '@restate-preflight/core'
+import { type Action, agree, counted, type ErrorRecord, list, nodeName } from '@restate-preflight/core'
 import { capitalized } from '@restate-preflight/core/host'
 import { historyFailureTexts, type Report } from '@restate-preflight/engine'
+import { listed } from '../pretty/layout.ts'
+import { nodesOutOfReach } from './plugin-lines.ts'
 
 /** Something that the user has asked for, and that the run has not done or not counted. */
 export interface Omission {
   /** In sentences. */
   readonly text: string
+  /** Further lines, such as errors. */
+  readonly details?: readonly string[]
+  readonly steps?: readonly Action[]
   /** The configuration with which it would stop the gate. */
   readonly setting?: { readonly advice: string; readonly lines: readonly string[] }
 }
 
-/** What a run has left out because of its history or its connection. */
-export const findOmissions = (report: Report): readonly Omission[] => [
+/** What a run has left out because of its connection, its configuration or its history. */
+export const findOmissions = (report: Report, isVerbose: boolean): readonly Omission[] => [
+  ...ofNodes(report, isVerbose),
+  ...ofCustomChecks(report, isVerbose),
   ...ofHistory(report),
   ...ofConnection(report),
 ]
+
+/** An error that has kept checks from running, with its steps. */
+export const describeError = ({ message, code, actions = [] }: ErrorRecord): Omission => ({
+  text: `${message} (${code})`,
+  steps: actions,
+})
 
 /** The omissions in a few words each, for the last line. Those that decide the gate are already its reason. */
 export const nameOmissions = ({ history, skippedRequired, gate, verdict }: Report): readonly string[] => {
@@ -26,6 +39,35 @@ export const nameOmissions = ({ history, skippedRequired, gate, verdict }: Repor
     parts.push(`${list(checks)} ${agree(checks.length, 'was', 'were')} skipped`)
   }
   return parts
+}
+
+const maxReasons = 3
+
+const ofNodes = (report: Report, isVerbose: boolean): readonly Omission[] => {
+  const away = nodesOutOfReach(report)
+  if (away.length === 0) return []
+  const left = report.checks.filter(({ outOfReach = [] }) => outOfReach.length > 0)
+  const them = agree(away.length, 'it', 'them')
+  const names = isVerbose ? `: ${left.map(({ id }) => id).join(', ')}` : ''
+  const reasons = new Set(away.flatMap(({ error }) => error?.failedLayer ?? []))
+  return [
+    {
+      text: `This machine cannot reach ${listed(away.map(nodeName))}. The cluster sees ${them} as alive. ${counted(left.length, 'check')} ${agree(left.length, 'does', 'do')} not cover ${them}${names}.`,
+      details: [...reasons].slice(0, maxReasons),
+      steps: away[0]?.error?.actions ?? [],
+    },
+  ]
+}
+
+const ofCustomChecks = ({ customChecks }: Report, isVerbose: boolean): readonly Omission[] => {
+  if (customChecks === undefined) return []
+  const { notes, configuration: lines } = isVerbose
+    ? customChecks
+    : (customChecks.withoutWarnings ?? customChecks)
+  // A single note only has the number of checks, which the line of their plugin shows.
+  if (notes.length < 2) return []
+  const advice = 'To let these checks stop the gate, set this in the configuration:'
+  return [{ text: notes.join(' '), ...(lines !== undefined && { setting: { advice, lines } }) }]
 }
 
 const ofHistory = ({ history }: Report): readonly Omission[] => {

@@ -1,17 +1,20 @@
-import { agree } from '@restate-preflight/core'
+import { agree, isOutOfReach, list } from '@restate-preflight/core'
 import {
   type CheckReport,
   type CheckResult,
   historyFailureTexts,
+  isAwaited,
   isIncomplete,
+  leftOutTexts,
+  type NodeReport,
   type PluginReport,
   pluginsOf,
   type Report,
 } from '@restate-preflight/engine'
-import { isCounted, loweringGrade, pluginOf } from '@restate-preflight/core/host'
+import { isCounted, loweringGrade, noFabricAddress, pluginOf } from '@restate-preflight/core/host'
 import type { ScreenMark } from '../pretty/page.ts'
 import { namesIn } from '../node-names.ts'
-import { listed } from '../pretty/layout.ts'
+import { firstOf } from '@restate-preflight/core/helpers'
 
 /** What every format shows about a plugin. */
 export interface PluginLine extends PluginReport {
@@ -24,31 +27,43 @@ export interface PluginLine extends PluginReport {
 export interface UncheckedPlugins {
   readonly names: readonly string[]
   readonly reason: string
+  readonly isSelected: boolean
+  /** `not selected`, or `not checked (no fabric address was given)`. */
+  readonly text: string
+  /** How to check them, as a sentence; null if the reason says it. */
+  readonly advice: string | null
 }
 
 /** Explains the letters. */
 export const gradeScale =
   'The worst finding that is not waived sets the grade: A none, B low, C medium, D high, F critical.'
 
-/** Introduces `customChecks.configuration`. */
-export const configurationAdvice = 'To let these checks stop the gate, set this in the configuration:'
-
 /** The plugins of which at least one check ran. */
 export const checkedPlugins = (report: Report): readonly PluginLine[] =>
   pluginsOf(report)
     .filter(wasChecked)
-    .map((plugin) => ({ ...plugin, mark: markPlugin(plugin, report), parts: summarize(plugin, report) }))
+    .map((plugin) => ({
+      ...plugin,
+      mark: markPlugin(plugin, report),
+      parts: describeResults(plugin, report),
+    }))
 
 /** The other plugins, grouped by reason. */
 export const uncheckedPlugins = (report: Report): readonly UncheckedPlugins[] => {
   const unchecked = pluginsOf(report).filter((plugin) => !wasChecked(plugin))
   const byReason = Map.groupBy(unchecked, ({ reason }) => reason ?? '')
-  return [...byReason].map(([reason, plugins]) => ({ names: plugins.map(({ name }) => name), reason }))
+  return [...byReason].map(([reason, plugins]) => {
+    // Stored reports only have the text of a reason.
+    const isSelected = reason !== leftOutTexts['not-selected']
+    return {
+      names: plugins.map(({ name }) => name),
+      reason,
+      isSelected,
+      text: isSelected ? `not checked (${reason})` : reason,
+      advice: reason === noFabricAddress ? 'To check them, pass a node with -s.' : null,
+    }
+  })
 }
-
-/** `not selected`, or `not checked (no fabric address was given)`. */
-export const uncheckedText = ({ reason }: UncheckedPlugins): string =>
-  reason === 'not selected' ? reason : `not checked (${reason})`
 
 const wasChecked = ({ counts }: PluginReport): boolean =>
   Object.entries(counts).some(([result, count]) => result !== 'skipped' && count > 0)
@@ -59,32 +74,53 @@ export const isIdle = ({ grade, reason, counts }: PluginReport): boolean =>
 
 const problems = ['critical', 'high', 'medium', 'low', 'advisory', 'consequence', 'unknown'] as const
 
-/** The checks without a result. One that has run on all nodes but those that the line of its plugin names has a result. */
+/** The checks that the lines of the plugins count as unknown. */
 export const unknownChecks = (report: Report): readonly CheckReport[] =>
-  pluginsOf(report).flatMap((plugin) =>
-    report.checks.filter((check) => pluginOf(check.id) === plugin.name && isUnknown(check, plugin)),
-  )
+  pluginsOf(report).flatMap((plugin) => sortChecks(plugin, report).get('unknown') ?? [])
 
-const isUnknown = (check: CheckReport, { unreadNodes }: PluginReport): boolean =>
-  isIncomplete(check) && (unreadNodes === undefined || check.targets.judged === 0)
+/** The nodes that are alive, but that this machine cannot reach. */
+export const nodesOutOfReach = ({ cluster }: Report): readonly NodeReport[] =>
+  cluster.nodes.filter(({ error }) => error !== null && isOutOfReach(error))
 
-/** A check whose findings are waived has neither passed nor failed. */
-const summarize = (plugin: PluginReport, report: Report): readonly string[] => {
-  if (isIdle(plugin)) return []
+const shownResults = ['passed', 'failed', 'unknown', 'not checked'] as const
+
+/** Null for a check that is skipped or whose findings are waived. */
+type ShownResult = (typeof shownResults)[number] | null
+
+const sortChecks = (
+  plugin: PluginReport,
+  report: Report,
+): ReadonlyMap<ShownResult, readonly CheckReport[]> => {
   const failed = new Set(loweringGrade(report.findings).map(({ check }) => check))
   const found = report.findings.filter(({ severity, confirmation }) => isCounted({ severity, confirmation }))
-  const counts = { passed: 0, failed: 0, unknown: 0, 'not checked': 0 }
-  for (const check of report.checks) {
-    if (pluginOf(check.id) !== plugin.name) continue
-    if (report.history?.notChecked.includes(check.id)) counts['not checked'] += 1
-    if (check.outcome === 'skipped') continue
-    if (failed.has(check.id)) counts.failed += 1
-    else if (isUnknown(check, plugin)) counts.unknown += 1
-    else if (found.every((one) => one.check !== check.id)) counts.passed += 1
+  const resultOf = (check: CheckReport): ShownResult => {
+    if (check.outcome === 'skipped')
+      return report.history?.notChecked.includes(check.id) ? 'not checked' : null
+    if (report.verdict === 'inconclusive' && isAwaited(check, report)) return 'unknown'
+    if (failed.has(check.id)) return 'failed'
+    // A check that has run on all nodes but those that the line names has a result.
+    if (isIncomplete(check) && (plugin.unreadNodes === undefined || check.targets.judged === 0))
+      return 'unknown'
+    return found.some((one) => one.check === check.id) ? null : 'passed'
   }
-  const parts = Object.entries(counts).flatMap(([result, count]) => (count > 0 ? `${count} ${result}` : []))
-  if (plugin.unreadNodes !== undefined)
-    parts.push(`without ${listed(plugin.unreadNodes.map(namesIn(report)))}`)
+  return Map.groupBy(
+    report.checks.filter(({ id }) => pluginOf(id) === plugin.name),
+    resultOf,
+  )
+}
+
+const maxNodes = 5
+
+const describeResults = (plugin: PluginReport, report: Report): readonly string[] => {
+  if (isIdle(plugin)) return []
+  const sorted = sortChecks(plugin, report)
+  const parts = shownResults
+    .filter((result) => sorted.has(result))
+    .map((result) => `${sorted.get(result)?.length} ${result}`)
+  const unread = new Set(plugin.unreadNodes)
+  if (report.checks.some(({ id, outOfReach }) => pluginOf(id) === plugin.name && outOfReach !== undefined))
+    for (const { id } of nodesOutOfReach(report)) unread.add(id)
+  if (unread.size > 0) parts.push(`without ${list(firstOf([...unread].map(namesIn(report)), maxNodes))}`)
   return parts.length === 0 ? ['its findings are waived'] : parts
 }
 

@@ -1,5 +1,12 @@
 import { agree, counted, type Finding } from '@restate-preflight/core'
-import { compareSeverity, isHiddenByWaiver, standingOf } from '@restate-preflight/core/host'
+import {
+  compareSeverity,
+  isCounted,
+  isHiddenByWaiver,
+  secondOf,
+  standingOf,
+  type WaivedBy,
+} from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 
 /** Whether a run has seen a problem of callers or lacks evidence, even if it has passed. It then gets no tick, and does not say "works". */
@@ -10,12 +17,27 @@ export const hasReservations = (report: Report): boolean =>
   report.cluster.impact.problem !== null ||
   describeUnprovenCalls(report) !== null ||
   findAdvisoryProblem(report) !== undefined ||
-  report.findings.some(isWaivedFaultOfService)
+  describeRefusals(report) !== null ||
+  report.findings.some(isHiddenByWaiver)
 
-const isWaivedFaultOfService = (finding: Finding): boolean =>
-  isHiddenByWaiver(finding) &&
-  finding.check.startsWith('services/') &&
-  compareSeverity(finding.severity, 'medium') >= 0
+/** `n2 (N2) does not answer (waived by alice until 2026-01-05 12:00:00 UTC)` */
+export const waiverText = (
+  finding: string,
+  { owner, expiresAt }: Pick<WaivedBy, 'owner' | 'expiresAt'>,
+): string => `${finding} (waived${owner === null ? '' : ` by ${owner}`} until ${secondOf(expiresAt)})`
+
+/** The most severe waived finding, unless a finding that counts is as severe. */
+export const describeWaived = ({ findings }: Report): string | null => {
+  const waived = findings.find(isHiddenByWaiver)
+  if (waived === undefined) return null
+  if (findings.some((one) => isCounted(one) && compareSeverity(one.severity, waived.severity) >= 0))
+    return null
+  return waiverText(waived.summary, waived.waiver)
+}
+
+/** A clause about the probes that the configured ingress has refused; null if it has refused none. */
+export const describeRefusals = ({ scope }: Pick<Report, 'scope'>): string | null =>
+  scope?.calls.status === 'examined' ? (scope.calls.refusals ?? null) : null
 
 /** The worst finding from medium severity that the profile shows without counting it. */
 export const findAdvisoryProblem = ({ findings }: Pick<Report, 'findings'>): Finding | undefined =>

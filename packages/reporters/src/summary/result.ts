@@ -7,14 +7,18 @@ import {
   pluginOf,
   standingOf,
 } from '@restate-preflight/core/host'
-import { checkedPlugins, isIdle, uncheckedPlugins } from './plugin-lines.ts'
+import { checkedPlugins, isIdle, uncheckedPlugins, unknownChecks } from './plugin-lines.ts'
 import { hasReservations } from './reservations.ts'
 import { nameOmissions } from './omissions.ts'
 
 /** Why the gate passed or failed, in one line that programs may read: `Failed: 1 high finding · grade D · exit 1`. */
-export const resultText = (report: Report): string => {
+export const resultText = (report: Report): string =>
+  briefResultText(report, report.checks.filter((check) => hasOpenTargets(check, report.findings)).length)
+
+/** The last line with `-q`, in the form that programs may read. */
+export const briefResultText = (report: Report, unknownCount = unknownChecks(report).length): string => {
   const { gate, grade } = report
-  const why = reasonOf(report)
+  const why = reasonOf(report, unknownCount)
   return [
     why === '' ? resultWord(report) : `${resultWord(report)}: ${why}`,
     ...(grade.letter === null ? [] : [`grade ${grade.letter}`]),
@@ -24,7 +28,11 @@ export const resultText = (report: Report): string => {
 }
 
 /** The last line of a report for people: `Failed: grade D · 1 high finding · exit 1`. */
-export const gradedResultText = (report: Report): string => {
+export const gradedResultText = (report: Report): string =>
+  `${decisionText(report)} · exit ${report.gate.exitCode}`
+
+/** The last line without the exit code. */
+export const decisionText = (report: Report): string => {
   const { gate, grade } = report
   const advisory = report.findings.filter((finding) => standingOf(finding) === 'advisory')
   const waived = report.findings.filter(({ advisory: _, ...finding }) => isHiddenByWaiver(finding))
@@ -33,12 +41,13 @@ export const gradedResultText = (report: Report): string => {
   if (isExcused) parts.push(explainPass(advisory, report))
   else if (grade.letter !== null) parts.push(`grade ${grade.letter}${gate.passed ? gradedPart(report) : ''}`)
   else if (gate.passed) parts.push('no grade')
-  parts.push(reasonOf(report))
+  parts.push(reasonOf(report, unknownChecks(report).length))
   if (!isExcused && advisory.length > 0) parts.push(`${advisory.length} advisory`)
   if (waived.length > 0) parts.push(`${waived.length} waived`)
-  parts.push(...nameOmissions(report), `exit ${gate.exitCode}`)
+  parts.push(...nameOmissions(report))
   const result = isExcused ? `Passed with grade ${grade.letter}` : resultWord(report)
-  return `${result}: ${parts.filter((part) => part !== '').join(' · ')}`
+  const reasons = parts.filter((part) => part !== '').join(' · ')
+  return reasons === '' ? result : `${result}: ${reasons}`
 }
 
 /** Why the gate passes in spite of these advisory findings. */
@@ -71,8 +80,8 @@ export const shownVerdict = (report: Report): Verdict =>
   report.verdict === 'ok' && hasReservations(report) ? 'degraded' : report.verdict
 
 /** The reason for the result: findings, checks that could not run, or the reason of a rule. */
-const reasonOf = (report: Report): string => {
-  const { findings, checks, gate, verdict } = report
+const reasonOf = (report: Report, unknownCount: number): string => {
+  const { findings, gate, verdict } = report
   const isBroken = (rule: string) => gate.rules.some(({ name, held }) => name === rule && !held)
   // This reason names the way to go ahead.
   const unproven = gate.reasons.find(({ rule }) => rule === 'partitions-work')
@@ -80,7 +89,7 @@ const reasonOf = (report: Report): string => {
     return unproven.text
   if (!gate.passed && !isBroken('fail-on'))
     return verdict === 'inconclusive' && isBroken('fail-on-unknown')
-      ? `${counted(checks.filter((check) => hasOpenTargets(check, findings)).length, 'check')} could not run`
+      ? `${counted(unknownCount, 'check')} could not run`
       : (gate.reasons[0]?.text ?? '')
   const counting = findings.filter((finding) => standingOf(finding) === 'counted')
   return severities

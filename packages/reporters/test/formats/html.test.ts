@@ -63,9 +63,9 @@ describe.each(everyReport)('the HTML of %s', (_, report) => {
     for (const link of named('a')) expect(ids).toContain(attributesOf(link)['href']?.slice(1))
   })
 
-  it('contains the verdict, the exit code, each finding and each state of a node', () => {
+  it('contains the exit code, each finding and each state of a node', () => {
     const text = textOf(parse(html(report)))
-    expect(text).toContain(`${report.verdict}, grade`)
+    expect(text).toContain(`exit ${report.gate.exitCode}`)
     for (const { check } of report.findings) expect(text).toContain(check)
     for (const { state } of report.cluster.nodes) expect(text).toContain(state)
   })
@@ -87,7 +87,11 @@ describe('HTML', () => {
     'shows whether its gate, with fail-on-unknown %s, waits for unknown checks: required %s, %s',
     (failOnUnknown, required, word) => {
       const report = mixed()
-      const checks = report.checks.map((check) => ({ ...check, required }))
+      const checks = report.checks.map((check) => ({
+        ...check,
+        required,
+        targets: { ...check.targets, judged: 0 },
+      }))
       const judged = gateAgain({ ...report, checks }, { failOn: 'high', failOnUnknown }, { nowMs: 0 })
       const cells = elementsIn(html(judged)).filter((element) => attributesOf(element)['class'] === 'awaited')
       expect(new Set(cells.map(textOf))).toEqual(new Set([word]))

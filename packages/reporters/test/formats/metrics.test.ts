@@ -73,3 +73,14 @@ describe('metrics', () => {
     expect(name).not.toBe(hostileText)
   })
 })
+
+it.each([
+  ['no node answers', '0'],
+  ['no fabric address was given', undefined],
+])('has this sample of serving nodes if %s: %s', (reason, value) => {
+  const report = mixed()
+  const part = { status: 'not-examined', reason } as const
+  const scope = { nodes: part, calls: part, services: part }
+  const text = prometheus({ ...report, scope, cluster: { ...report.cluster, nodes: [] } })
+  expect(valueOf(text, 'nodes', { state: 'serving' })).toBe(value)
+})

@@ -1,8 +1,8 @@
+import { shortAnswerOf, waiverText } from '@restate-preflight/reporters'
 import { counted, type Finding } from '@restate-preflight/core'
 import { actionText, isCounted, isHiddenByWaiver } from '@restate-preflight/core/host'
 import { outagesInReport, type Report } from '@restate-preflight/engine'
-import { answerIn, namedHeadline } from '../summary.ts'
-import { waiverText } from '../waivers.ts'
+import { namedHeadline } from '../summary.ts'
 import type { AlertContent, AlertWaiver } from './alert.ts'
 import { failingFindings, problemsIn } from './condition.ts'
 import { outageKeysIn, withoutOutages } from './share.ts'
@@ -81,7 +81,7 @@ const answerAbout = (added: readonly Finding[], cluster: string, report: Report,
         outages.every((key) => known.keys.includes(key)) &&
         impact.stoppedPartitions <= (known.stoppedPartitions ?? 0)
   if (added.length === 0 || !isKnown) return answer
-  return `${namedHeadline(cluster, { ...withoutOutages(report), findings: added }).answer}; as before, ${answerIn(report)}`
+  return `${namedHeadline(cluster, { ...withoutOutages(report), findings: added }).answer}; as before, ${shortAnswerOf(report)}`
 }
 
 /** What an alert reports if no run is its cause. */

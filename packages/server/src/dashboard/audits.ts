@@ -1,11 +1,14 @@
 import { counted } from '@restate-preflight/core'
 import { elapsed, instantOf, isCounted } from '@restate-preflight/core/host'
 import type { AuditChange, Report, Verdict } from '@restate-preflight/engine'
+import { shortAnswerOf } from '@restate-preflight/reporters'
 import {
   changeTones,
+  decisionWords,
   glyph,
   gradeChips,
   html,
+  markOf,
   type Markup,
   printable,
   prose,
@@ -14,7 +17,6 @@ import {
   verdictTones,
 } from '@restate-preflight/reporters/page'
 import type { Audit, AuditPast } from '../audits.ts'
-import { answerIn } from '../summary.ts'
 import { runPath } from './paths.ts'
 import { ageMarkup, timeElement, waitMarkup } from './time.ts'
 
@@ -74,15 +76,17 @@ const auditArticle = (
 
 const resultOf = (cluster: string, report: Report): Markup =>
   html`<p class="parts">
-    ${verdictChip(report.verdict)}
-    <a href="${runPath(cluster, report.run.id)}">${prose(printable(answerIn(report)))}</a>
+    ${decisionChip(report.verdict, markOf(report))}
+    <a href="${runPath(cluster, report.run.id)}">${prose(printable(shortAnswerOf(report)))}</a>
     <span class="faint"
       >${counted(report.findings.filter(isCounted).length, 'finding')}, ${ageMarkup(report.run.endedAt)}</span
     >
   </p>`
 
-const verdictChip = (verdict: Verdict): Markup =>
-  html`<span class="chip ${verdictTones[verdict]}">${glyph(verdictGlyphs[verdict])} ${verdict}</span>`
+const decisionChip = (
+  verdict: Verdict,
+  mark = { glyph: verdictGlyphs[verdict], tone: verdictTones[verdict] },
+): Markup => html`<span class="chip ${mark.tone}">${glyph(mark.glyph)} ${decisionWords[verdict]}</span>`
 
 const changeList = (changes: readonly AuditChange[]): Markup =>
   changes.length === 0
@@ -101,7 +105,7 @@ const earlierReports = (cluster: string, { runs }: AuditPast): Markup =>
     runs.map(
       ({ id, at, verdict, findings }) =>
         html`<li class="parts">
-          <a href="${runPath(cluster, id)}">${timeElement(instantOf(at))}</a> ${verdictChip(verdict)}
+          <a href="${runPath(cluster, id)}">${timeElement(instantOf(at))}</a> ${decisionChip(verdict)}
           <span class="faint">${counted(findings, 'finding')}</span>
         </li>`,
     ),

@@ -1,15 +1,14 @@
-import { agree, counted, type Finding } from '@restate-preflight/core'
+import { counted } from '@restate-preflight/core'
 import type { Report, StatusReport } from '@restate-preflight/engine'
 import { actionText, firstSteps } from '@restate-preflight/core/host'
 import type { Headline } from '@restate-preflight/reporters'
 import {
-  countedFirst,
-  findingCard,
+  findingCards,
+  gapsSection,
   glyph,
   gradeTiles,
   hero,
   html,
-  isProminent,
   type Markup,
   nodeTable,
   printable,
@@ -21,9 +20,11 @@ import {
   markStore,
   subsystemsOf,
   sizeOf,
+  summarize,
+  type Summary,
 } from '@restate-preflight/reporters/page'
 import type { LiveCluster } from '../live.ts'
-import { type ClusterSummary, currentHeadline } from '../summary.ts'
+import type { ClusterSummary } from '../summary.ts'
 import type { DashboardTimeline } from '../timeline.ts'
 import { type AlertList, alertsSection } from './alerts.ts'
 import { auditsSection, type ShownAudit } from './audits.ts'
@@ -33,8 +34,6 @@ import { checkPath, clusterPath, servicePath, storePath } from './paths.ts'
 import { restateUiOf } from './restate-ui.ts'
 import { timelineSection } from './timeline.ts'
 import { trendsSection } from './trends.ts'
-
-type Results = Pick<LiveCluster, 'report' | 'status'> & { readonly summary: ClusterSummary }
 
 interface ClusterPage {
   readonly cluster: LiveCluster
@@ -59,8 +58,10 @@ export const clusterPage = ({
 }: ClusterPage): DashboardPage => {
   const { name } = summary
   const [report, status] = [printable(cluster.report), printable(cluster.status)]
-  const mark = clusterMarkOf(summary)
-  const headline = headlineIn({ summary, report, status })
+  const mark = clusterMarkOf(summary, report)
+  const shown = report && summarize(report, { title: summary.title })
+  const fresh = summary.changing || summary.outdated ? null : shown
+  const headline = fresh ?? interimHeadline(summary, status)
   // The state during a check lacks the outages that only its checks find.
   const current = summary.changing ? status : (report ?? status)
   const services = report && servicesSection(name, report)
@@ -68,6 +69,7 @@ export const clusterPage = ({
     report === null
       ? []
       : [
+          fresh && html`<strong class="${fresh.result.tone}">${fresh.result.decision}</strong>`,
           sizeOf(report.cluster) || null,
           report.findings.length === 0 && report.verdict === 'ok' ? 'no findings' : null,
           checkedAt(summary),
@@ -87,9 +89,9 @@ export const clusterPage = ({
         ${audits.length === 0 ? null : html`<a href="#audits">Audits</a>`}
         ${timeline && html`<a href="#timeline">Timeline</a>`}
       </nav>
-      ${hero(mark, headline, facts)}
-      ${report === null || summary.changing || summary.outdated ? null : gradeTiles(report)}
-      ${report === null ? null : findingsSection(report, summary.changing)}
+      ${hero(mark, headline, facts)} ${fresh && gradeTiles(fresh)}
+      ${report && shown && findingsSection(report, shown, summary.changing)}
+      ${report && fresh && gapsSection(report, fresh)}
       <div class="${summary.outdated ? 'outdated' : ''}">
         ${current === null ? null : subsystemsSection(current)} ${services}
       </div>
@@ -105,13 +107,11 @@ const uiLink = (report: Report): Markup | null => {
   return ui && html`<a href="${ui.home}">Restate UI</a>`
 }
 
-/** What the cluster does now. During a check, this can be newer than the report. */
-const headlineIn = ({ summary, report, status }: Results): Headline => {
-  const { name, title, answer, changing } = summary
-  if (report === null) return { answer: `${name} has not been checked yet`, effect: '' }
-  return changing
-    ? { answer: `${title}: ${answer}`, effect: status?.cluster.impact.effect ?? '' }
-    : currentHeadline(summary, report)
+/** The headline without a current report: before the first check, during a check that has seen a change, or if checks no longer end. */
+const interimHeadline = (summary: ClusterSummary, status: StatusReport | null): Headline => {
+  const { name, title, answer, verdict, changing } = summary
+  if (verdict === null) return { answer: `${name} has not been checked yet`, effect: '' }
+  return { answer: `${title}: ${answer}`, effect: changing ? (status?.cluster.impact.effect ?? '') : '' }
 }
 
 /** Services have a section of their own. */
@@ -167,28 +167,16 @@ const servicesSection = (cluster: string, report: Report): Markup | null => {
 
 const maxFindings = 20
 
-/** Notes, consequences and transient findings are collapsed. */
-const findingsSection = (report: Report, isChanging: boolean): Markup | null => {
-  const articles = (findings: readonly Finding[]) =>
-    findings.slice(0, maxFindings).map((finding) => findingCard(finding, report, checkPath(finding.check)))
-  const shown = countedFirst(report.findings.filter(isProminent))
-  const others = report.findings.filter((finding) => !shown.includes(finding))
-  const steps = shown.length === 0 ? stepsOf(report) : null
+const findingsSection = (report: Report, shown: Summary, isChanging: boolean): Markup | null => {
+  const { open, waived } = shown.findings
+  const steps = open.length + waived.length === 0 ? stepsOf(report) : null
   if (report.findings.length === 0 && steps === null && !isChanging) return null
   return section(
     'findings',
     steps === null ? 'Findings' : 'Next steps',
     isChanging ? html`<p>Results of the last check. The next one has not finished yet.</p>` : null,
-    shown.length === 0 ? steps : articles(shown),
-    others.length === 0
-      ? null
-      : html`<details id="others">
-          <summary>
-            ${counted(others.length, 'finding')} that ${agree(others.length, 'does', 'do')} not affect the
-            result
-          </summary>
-          ${articles(others)}
-        </details>`,
+    steps,
+    findingCards(report, shown, maxFindings, checkPath),
   )
 }
 

@@ -6,6 +6,7 @@ import {
   glyph,
   gradeChips,
   html,
+  markOf,
   type Markup,
   namesOf,
   nodeMark,
@@ -68,15 +69,10 @@ const problemOf = ({ title, answer, verdict, healthy, outages, others }: Cluster
 }
 
 /** How a summary is marked. */
-export const clusterMarkOf = ({
-  verdict,
-  healthy,
-  changing,
-  waived,
-  advisory,
-  outages,
-  others,
-}: ClusterSummary): { readonly glyph: string; readonly tone: StatusTone } => {
+export const clusterMarkOf = (
+  { verdict, healthy, changing, outages, others }: ClusterSummary,
+  report?: Report | null,
+): { readonly glyph: string; readonly tone: StatusTone } => {
   if (verdict === null || changing) return { glyph: '\u2026', tone: 'notice' }
   if (!healthy)
     return {
@@ -85,7 +81,8 @@ export const clusterMarkOf = ({
     }
   const isWell =
     verdict === 'ok' &&
-    waived + advisory + outages === 0 &&
+    (report == null || markOf(report).tone === 'good') &&
+    outages === 0 &&
     !others.some(({ needsAttention }) => needsAttention)
   return isWell
     ? { glyph: verdictGlyphs.ok, tone: 'good' }
@@ -94,7 +91,7 @@ export const clusterMarkOf = ({
 
 const rowOf = ({ summary, report, past }: OverviewRow): Markup => {
   const { name, title, answer, findings, advisory, others } = summary
-  const { glyph: sign, tone } = clusterMarkOf(summary)
+  const { glyph: sign, tone } = clusterMarkOf(summary, report)
   return html`<li id="cluster-${encodeURIComponent(name)}" class="cluster ${tone}">
     <div>
       <h2><span class="${tone}">${glyph(sign)}</span><a href="${clusterPath(name)}">${title}</a></h2>

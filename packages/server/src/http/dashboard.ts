@@ -81,8 +81,10 @@ export const dashboard = ({
       return context.html(shown(missingPage('This cluster is not in the configuration')), 404)
     const page = timelinePageIn(context.req.query()) ?? { periodMs: dayMs, before: undefined }
     const audits = []
-    for (const audit of auditsOf(cluster))
-      audits.push({ ...audit, past: audit.report && (await records.auditPast(cluster.name, audit.report)) })
+    for (const audit of auditsOf(cluster)) {
+      const report = audit.report ?? (await records.lastAudit(cluster, audit.profile))
+      audits.push({ ...audit, report, past: report && (await records.auditPast(cluster.name, report)) })
+    }
     return context.html(
       shown(
         clusterPage({

@@ -42,6 +42,7 @@ export const patientRecords = (records: Records, patience: Patience): Records =>
   timeline: (...query) => patience(() => records.timeline(...query), null),
   servicePast: (...query) => patience(() => records.servicePast(...query), null),
   storePast: (...query) => patience(() => records.storePast(...query), null),
+  lastAudit: (...query) => patience(() => records.lastAudit(...query), null),
   auditPast: (...query) => patience(() => records.auditPast(...query), null),
   report: (...query) => patience(() => records.report(...query), null),
   alerts: (...query) => patience(() => records.alerts(...query), null),

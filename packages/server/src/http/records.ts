@@ -4,7 +4,7 @@ import { dayMs } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import type { History } from '@restate-preflight/history'
 import type { Alert } from '../alerts/alert.ts'
-import { type AuditPast, auditPastOf } from '../audits.ts'
+import { type AuditPast, auditPastOf, lastRecordedAudit } from '../audits.ts'
 import type { AlertList } from '../dashboard/alerts.ts'
 import type { LiveCluster } from '../live.ts'
 import { type ServicePast, servicePastOf } from '../service-past.ts'
@@ -19,6 +19,8 @@ export interface Records {
   timeline(cluster: LiveCluster, page: TimelinePage): Promise<DashboardTimeline | null>
   servicePast(cluster: LiveCluster, service: string, periodMs: number): Promise<ServicePast | null>
   storePast(cluster: LiveCluster, periodMs: number): Promise<StorePast | null>
+  /** Null if no run with this profile was recorded. */
+  lastAudit(cluster: LiveCluster, profile: string): Promise<Report | null>
   /** What came before the last report of an audit; null if the history cannot be read. */
   auditPast(cluster: string, report: Report): Promise<AuditPast | null>
   /** Null if it has expired, or belongs to another cluster. */
@@ -72,6 +74,7 @@ export const recordsIn = (
     servicePast: (cluster, service, periodMs) =>
       servicePastOf(history, cluster, service, time() - periodMs).catch(unreadable),
     storePast: (cluster, periodMs) => storePastOf(history, cluster, time() - periodMs).catch(unreadable),
+    lastAudit: (cluster, profile) => lastRecordedAudit(history, cluster, profile).catch(unreadable),
     auditPast: async (cluster, report) => {
       const past = auditPasts.get(report) ?? (await auditPastOf(history, cluster, report).catch(unreadable))
       if (past !== null) auditPasts.set(report, past)

@@ -91,9 +91,11 @@ Exit codes: 0 the calls were read, 2 unknown service or handler, 3 they could no
           .join(''),
         null,
       )
-    if (!lists) return run.finish(result, { outputs, exitCode: result.exitCode, pretty: callsPretty })
+    const cluster = { ...result.cluster, name: settings.cluster ?? result.cluster.name }
+    const pretty: typeof callsPretty = (report, style) => callsPretty({ ...report, cluster }, style)
+    if (!lists) return run.finish(result, { outputs, exitCode: result.exitCode, pretty })
     // The next command takes every line of the standard output for an ID.
-    process.stderr.write(callsPretty(run.completed(result), run.streams.stderr))
+    process.stderr.write(pretty(run.completed(result), run.streams.stderr))
     process.exitCode = result.exitCode
   }
 }

@@ -9,6 +9,7 @@ import {
 } from '@restate-preflight/core'
 import {
   isAboutServices,
+  pluginOf,
   retainsCalls,
   whyServicesAreLeftOut,
   withSeparators,
@@ -30,9 +31,12 @@ export const examineServices = (observations: Observations): ExaminedPart => {
     (judged) => isAboutServices(judged.check) && applicableCount(judged) > 0,
   )
   if (checks.length === 0) return unexaminedPart('no check of services was run')
-  const unknown = checks.filter((judged) => judgedCount(judged) === 0).length
-  if (unknown === checks.length) return unexaminedPart(whyUnjudged(checks, snapshot))
-  const found = checks.flatMap(draftsOf)
+  if (checks.every((judged) => judgedCount(judged) === 0))
+    return unexaminedPart(whyUnjudged(checks, snapshot))
+  // Other plugins have their own lines in a report, even if they read the Admin API.
+  const own = checks.filter(({ check }) => pluginOf(check.id) === 'services')
+  const unknown = own.filter((judged) => judgedCount(judged) === 0).length
+  const found = own.flatMap(draftsOf)
   const unread = [facts.outcomes, facts.failingCalls].some((fact) => hasFailed(factOf(snapshot, fact)))
   const gaps = [
     ...(unread ? ['The calls of the services could not be read.'] : []),

@@ -1,0 +1,253 @@
+import { facts, type Snapshot } from '@restate-preflight/core'
+import type { Report } from '@restate-preflight/engine'
+import { formats } from '@restate-preflight/reporters/formats'
+import { clusterPage, summaryOf } from '@restate-preflight/server'
+import { clusterBuilder, deployment, handlerOutcomes, outcomes, service } from '@restate-preflight/testkit'
+import { simulate } from '@restate-preflight/testkit/simulation'
+import { beforeAll, describe, expect, it } from 'vitest'
+import { group, scene } from './call-scenes.ts'
+import { runInProcess } from './in-process.ts'
+import { recordingOf } from './scenarios.ts'
+import { checkSimulated } from './simulated.ts'
+import { type Circumstances, crashingRule, deadNodeWaiver, failingRule, reportOn } from './situations.ts'
+
+interface Situation extends Circumstances {
+  readonly name: string
+  readonly snapshot: () => Snapshot | Promise<Snapshot>
+  readonly first: string
+  /** The lines of the plugins: name, grade and results. */
+  readonly plugins: readonly (readonly [string, string | null, string])[]
+  /** The number of checks that are listed or counted as having no result. Default 0. */
+  readonly unknown?: number
+  readonly last: string
+  readonly shows?: readonly string[]
+  readonly omits?: readonly string[]
+}
+
+const shop = () =>
+  clusterBuilder()
+    .set(facts.deployments, [deployment()])
+    .set(facts.services, [service()])
+    .set(facts.outcomes, outcomes([handlerOutcomes()]))
+const healthy = (): Snapshot => shop().build()
+const deadNode = (): Snapshot => recordingOf('node-killed')
+const throughOneNode = async (): Promise<Snapshot> => {
+  await using cluster = await simulate({ startsAt: new Date('2026-01-01T12:00:00Z') })
+  return (await checkSimulated(cluster, { through: ['n1'], reaching: ['n1'] })).recording
+}
+const withRefusals = (): Snapshot => {
+  const refusals = { status: 503, count: 2, requests: 10 }
+  const proxy = { node: null, address: 'http://proxy', answered: [0], unanswered: [], error: null, refusals }
+  return shop()
+    .change(facts.probes, (probes) => ({ ...probes, ingresses: [proxy, ...probes.ingresses] }))
+    .build()
+}
+const servicesPass = ['services', 'A', '1 passed'] as const
+
+const situations: readonly Situation[] = [
+  {
+    name: 'a healthy cluster',
+    snapshot: healthy,
+    first: '✓ production works',
+    plugins: [
+      ['provisioning', 'A', '1 passed'],
+      ['health', 'A', '1 passed'],
+      ['consistency', 'A', '1 passed'],
+      servicesPass,
+    ],
+    last: 'Passed: grade A · exit 0',
+  },
+  {
+    name: 'a dead node',
+    snapshot: deadNode,
+    first: '✗ production: n3 (N3) does not answer',
+    plugins: [
+      ['provisioning', null, '1 unknown'],
+      ['health', 'D', '1 failed'],
+      ['consistency', 'A', '1 passed · without n3 (N3)'],
+    ],
+    unknown: 1,
+    last: 'Failed: grade D · 1 high finding · exit 1',
+    shows: ['RP2101'],
+  },
+  {
+    name: 'a waived dead node',
+    snapshot: deadNode,
+    waivers: [deadNodeWaiver],
+    first: '▲ production: n3 (N3) does not answer (waived until 2999-01-01',
+    plugins: [['health', 'A', 'its findings are waived']],
+    unknown: 1,
+    last: 'Passed: grade A for health and consistency · 1 waived · exit 0',
+    shows: ['its disk is replaced'],
+  },
+  {
+    name: 'two unreachable nodes',
+    snapshot: throughOneNode,
+    first: '✓ production works',
+    plugins: [['consistency', 'A', '1 passed · without n3 (N2) and n2 (N3)']],
+    last: 'Passed: grade A for provisioning, health and consistency · exit 0',
+    shows: ['This machine cannot reach'],
+  },
+  {
+    name: 'a dead cluster',
+    snapshot: () => recordingOf('no-contact'),
+    first: '? production: no node answers',
+    plugins: [['provisioning', null, '1 unknown']],
+    unknown: 1,
+    last: 'Inconclusive: no check could run · exit 3',
+    shows: ['connection refused (ECONNREFUSED) (RP2101)', 'not checked (there is no node to check)'],
+  },
+  {
+    name: 'a failing custom rule',
+    snapshot: healthy,
+    rule: failingRule,
+    first: '✗ production: Cart is public',
+    plugins: [servicesPass, ['acme', 'D', '1 failed']],
+    last: 'Failed: grade D · 1 high finding · exit 1',
+    shows: ['Set ingressPrivate.'],
+    omits: ['The service checks found'],
+  },
+  {
+    name: 'an advisory custom rule',
+    snapshot: healthy,
+    rule: failingRule,
+    advisory: ['acme'],
+    first: '▲ production: Cart is public',
+    plugins: [['acme', 'D', '1 failed']],
+    last: 'Passed with grade D: 1 finding is advisory in default · exit 0',
+    shows: ['Set ingressPrivate.', 'To let these checks stop the gate'],
+  },
+  {
+    name: 'a custom rule that is meant to be low',
+    snapshot: healthy,
+    rule: failingRule,
+    config: { checks: { 'acme/private': 'low' } },
+    first: '▲ production works, with findings',
+    plugins: [['acme', 'B', '1 failed']],
+    last: 'Passed: grade B · 1 low finding · exit 0',
+    omits: ['severity: high', 'stayed below'],
+  },
+  {
+    name: 'a crashing custom rule',
+    snapshot: healthy,
+    rule: crashingRule,
+    first: '? production could not be checked completely',
+    plugins: [servicesPass, ['acme', null, '1 unknown']],
+    unknown: 1,
+    last: 'Inconclusive: 1 check could not run · exit 3',
+    shows: ['no such field'],
+    omits: ['of services could not run'],
+  },
+  {
+    name: 'a required rule without the Admin API',
+    snapshot: () => recordingOf('healthy'),
+    rule: failingRule,
+    config: { checks: { 'acme/private': { required: true } } },
+    first: '✓ production',
+    plugins: [['health', 'A', '1 passed']],
+    last: 'Passed: grade A for provisioning, health and consistency · acme/private was skipped · exit 0',
+    shows: ['policy: { requiredChecks: [acme/private] }'],
+  },
+  {
+    name: 'an unreadable history',
+    snapshot: healthy,
+    hasBrokenHistory: true,
+    first: '▲ production: the history could not be read',
+    plugins: [['consistency', null, '1 passed · 1 not checked'], servicesPass],
+    last: 'Passed: no grade · the history could not be read · exit 0',
+    shows: ['(RP1221). Not checked: consistency/metadata-not-edited.'],
+  },
+  {
+    name: 'calls of which none has ended',
+    snapshot: () => scene(group(12, 'in-step', [20, 10])).build(),
+    first: '▲ production: 12 calls are open, and none has ended',
+    plugins: [],
+    last: 'Passed: grade A · exit 0',
+    shows: ['only open calls to check'],
+  },
+  {
+    name: 'refusals that have ended',
+    snapshot: withRefusals,
+    first: '▲ production: the configured ingress refused 2 of 10 probes with HTTP 503',
+    plugins: [['health', 'A', '1 passed']],
+    last: 'Passed: grade A · exit 0',
+  },
+]
+
+/** How to read one format. */
+interface Reader {
+  readonly text: (report: Report) => Promise<string>
+  readonly pluginLine: (name: string, grade: string | null, results: string) => string
+  readonly unknown: (text: string) => number
+}
+
+const withoutTags = (markup: string): string =>
+  markup.replaceAll(/<style>.*?<\/style>|<\/?(?:wbr|span|code)\b[^>]*>/gsu, '').replaceAll(/<[^>]*>/gu, ' ')
+
+const page: Omit<Reader, 'text'> = {
+  pluginLine: (name, grade, results) =>
+    `${grade === null ? 'no grade ?' : `grade ${grade}`} ${name} ${results.replaceAll(' ·', ',')}`,
+  unknown: (text) => text.match(/\w\/[\w-]+ (?:yes|no) RP\d{4}/gu)?.length ?? 0,
+}
+
+const readers: Readonly<Record<string, Reader>> = {
+  terminal: {
+    text: async (report) => (await formats.pretty.load())(report),
+    pluginLine: (name, grade, results) =>
+      grade === null ? `? ${name} ${results}` : `${name} ${grade} ${results}`,
+    unknown: (text) => Number(/(\d+) checks? could not run/u.exec(text)?.[1] ?? 0),
+  },
+  Markdown: {
+    text: async (report) => (await formats.markdown.load())(report).replaceAll(/[\\`*]/gu, ''),
+    pluginLine: (name, grade, results) => `${name} | ${grade ?? 'none'} | ${results}`,
+    unknown: (text) => text.match(/\w\/[\w-]+ \| RP\d{4}/gu)?.length ?? 0,
+  },
+  HTML: { ...page, text: async (report) => withoutTags((await formats.html.load())(report)) },
+  dashboard: {
+    ...page,
+    text: async (report) => {
+      const cluster = { name: 'production', status: report, report, others: [] }
+      const summary = summaryOf(cluster, Infinity, 0)
+      return withoutTags(
+        clusterPage({ cluster, summary, timeline: null, alerts: null, last: '24h' }).main.markup,
+      )
+    },
+  },
+}
+
+describe.each(situations)('$name', (situation) => {
+  const { first, plugins, unknown = 0, last, shows = [], omits = [] } = situation
+  let report: Report
+  beforeAll(async () => void (report = await reportOn(await situation.snapshot(), situation)))
+
+  it.each(Object.entries(readers))('reads the same in the format %s', async (format, reader) => {
+    const text = (await reader.text(report)).replaceAll(/\s+/gu, ' ')
+    for (const part of [first, ...plugins.map((line) => reader.pluginLine(...line)), ...shows])
+      expect(text).toContain(part)
+    expect(reader.unknown(text)).toBe(unknown)
+    // A check of the dashboard has no exit code.
+    expect(text).toContain(format === 'dashboard' ? last.replace(/ · exit \d$/u, '') : last)
+    for (const part of [...omits, 'Verdict', 'Gate:', ' of 100']) expect(text).not.toContain(part)
+  })
+})
+
+it.each(['pretty', 'markdown', 'html'] as const)(
+  '-v adds the verdict, the score and all advice to %s',
+  async (format) => {
+    const report = await reportOn(healthy(), { rule: { ...failingRule, severity: 'low' } })
+    const reporter = await formats[format].load()
+    for (const part of [/degraded, grade B \d\d/u, /severity: high/u]) {
+      expect(reporter(report)).not.toMatch(part)
+      expect(reporter(report, { verbose: true })).toMatch(part)
+    }
+  },
+)
+
+it.each(['junit', 'sarif', 'nagios'] as const)("%s keeps the cluster's own name", async (format) => {
+  expect((await formats[format].load())(await reportOn(healthy()))).toContain('test works')
+})
+
+it('does not give a saved snapshot the name of the configured cluster', async () => {
+  const config = { clusters: { production: { addresses: ['http://127.0.0.1:9'] } } }
+  expect((await runInProcess('check', { from: healthy(), config })).screen).toMatch(/^✓ test works/u)
+})
