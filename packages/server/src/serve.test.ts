@@ -119,7 +119,7 @@ it('shows an audit that was recorded before its schedule has run', { timeout: 20
     explain,
     clusters: [{ ...cluster, schedules: [regular, nightly] }],
   })
-  await eventually(async () => expect(await server.text('/clusters/shop')).toContain('shop works'))
+  await eventually(async () => expect(await server.text('/clusters/shop')).toContain('latest report'))
   const [, audits = ''] = /id="audits"(.*?)<\/section>/su.exec(await server.text('/clusters/shop')) ?? []
   expect(audits).toContain(audit.run.id)
   expect(audits).toContain('failed')

@@ -83,7 +83,7 @@ export const checkCluster = async (input: CheckClusterInput): Promise<RunResult>
       snapshot: recording,
       policy,
     })
-  report = withSkippedRequired(withCustomNotes(report, prepared, settings), prepared, settings)
+  report = withCustomNotes(withSkippedRequired(report, prepared, settings), prepared, settings)
   if (recorder === undefined || !shouldRecord()) return { report, recording }
 
   report = await recorder.record({ report, recording })

@@ -20,8 +20,10 @@ export const withCustomNotes = (report: Report, prepared: Prepared, settings: Se
     const configuration = stoppingSettings(powerless, settings, prepared.config)
     return { notes, ...(configuration.length > 0 && { configuration }) }
   }
-  const unintended = gaps.filter(({ isWarning }) => !isWarning)
-  const brief = unintended.length < gaps.length ? { withoutWarnings: notesOn(unintended) } : {}
+  const shown = gaps.filter(
+    ({ check, isWarning }) => !isWarning && !report.skippedRequired?.checks.includes(check.id),
+  )
+  const brief = shown.length < gaps.length ? { brief: notesOn(shown) } : {}
   return { ...report, customChecks: { ran, ...notesOn(gaps), ...brief } }
 }
 

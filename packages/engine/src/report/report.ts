@@ -105,8 +105,8 @@ export interface Report {
 export interface CustomChecksReport extends CustomNotes {
   /** The number of custom checks that have a result. */
   readonly ran: number
-  /** The notes without the checks that are only meant to warn. Missing if there are no such checks. */
-  readonly withoutWarnings?: CustomNotes
+  /** The notes without the checks that are only meant to warn, or are in `skippedRequired`. Missing if there are no such checks. */
+  readonly brief?: CustomNotes
 }
 
 /** What a reader should know about custom checks. */

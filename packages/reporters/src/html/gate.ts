@@ -11,7 +11,9 @@ export const gateSection = (
   isVerbose: boolean,
 ): Markup => {
   const score = html`<dt>Verdict</dt>
-    <dd>${verdict}, ${gradeText(grade)}${grade.score === null ? '' : ' of 100'}</dd>`
+    <dd>${verdict}, ${gradeText(grade)}${grade.score === null ? '' : ' of 100'}</dd>
+    <dt>Coverage</dt>
+    <dd>${percent(coverage)}%</dd>`
   const reasons = [...new Set(gate.reasons.map(({ text }) => text))].slice(0, maxReasons)
   return section(
     'gate',
@@ -21,8 +23,6 @@ export const gateSection = (
       <dd>${gate.exitCode}</dd>
       ${reasons.length === 0 ? null : html`<dt>${gate.passed ? 'Notes' : 'Reasons'}</dt>`}
       ${reasons.map((text) => html`<dd>${prose(text)}</dd>`)} ${isVerbose ? score : null}
-      <dt>Coverage</dt>
-      <dd>${percent(coverage)}%</dd>
       <dt>State of the cluster</dt>
       <dd>${lifecycle.state}: ${prose(lifecycle.because)}</dd>
     </dl>`,

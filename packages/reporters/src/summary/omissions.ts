@@ -61,9 +61,7 @@ const ofNodes = (report: Report, isVerbose: boolean): readonly Omission[] => {
 
 const ofCustomChecks = ({ customChecks }: Report, isVerbose: boolean): readonly Omission[] => {
   if (customChecks === undefined) return []
-  const { notes, configuration: lines } = isVerbose
-    ? customChecks
-    : (customChecks.withoutWarnings ?? customChecks)
+  const { notes, configuration: lines } = isVerbose ? customChecks : (customChecks.brief ?? customChecks)
   // A single note only has the number of checks, which the line of their plugin shows.
   if (notes.length < 2) return []
   const advice = 'To let these checks stop the gate, set this in the configuration:'

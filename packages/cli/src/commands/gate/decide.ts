@@ -54,7 +54,7 @@ export const judgeSavedReport = async (
     nowMs: systemClock.now(),
     wanted: expectedIn(saved, wantedOf(prepared), { named: settings.select, config: loaded.config }),
   })
-  const noted = withSkippedRequired(withCustomNotes(report, prepared, settings), prepared, settings)
+  const noted = withCustomNotes(withSkippedRequired(report, prepared, settings), prepared, settings)
   return onSameCluster(noted, flags, settings)
 }
 
