@@ -80,7 +80,7 @@ it('keeps the history of a CI job in its cache', async () => {
   expect(await preflight(args, { cwd: second, env })).toMatchObject({ exitCode: 1 })
   expect(await readFile(join(second, 'audit.html'), 'utf8')).toContain('There are too few nodes')
   expect(
-    (await preflight(['history'], { cwd: second, env })).stdout.match(/ failing .* audit$/gm),
+    (await preflight(['history'], { cwd: second, env })).stdout.match(/ failed .* audit$/gm),
   ).toHaveLength(2)
 })
 

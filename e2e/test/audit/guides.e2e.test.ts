@@ -90,7 +90,7 @@ it('an audit finds a value that was written back, alerts, and passes after its r
 
   await succeeds(reader, /restatectl metadata patch(?:.*\\\n)*.*/.exec(damaged)?.[0] ?? 'false')
   await succeeds(reader, 'restate-preflight check audit --record')
-  expect(await reader.see('audit-history')).toMatch(/ F +failing [^]* [AB] +(?:ok|degraded) /)
+  expect(await reader.see('audit-history')).toMatch(/ F +failed [^]* [AB] +passed /)
 })
 
 it('a gate deploys, refuses without a node, and accepts a waiver', async () => {

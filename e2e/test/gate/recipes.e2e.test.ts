@@ -2,11 +2,13 @@ import { existsSync } from 'node:fs'
 import { mkdtemp, readFile, writeFile } from 'node:fs/promises'
 import { delimiter, join } from 'node:path'
 import { findFreePorts, startPostgres, whyNoPostgres } from '@restate-preflight/local-cluster'
+import { simulate } from '@restate-preflight/testkit/simulation'
 import { execa } from 'execa'
 import { describe, expect, inject, it, onTestFinished } from 'vitest'
 import { parse } from 'yaml'
 import { repository } from '../../src/action-runner.ts'
 import { eventually } from '../../src/eventually.ts'
+import { blockOf } from '../../src/guides.ts'
 import { binary, fixture, preflight } from '../../src/preflight.ts'
 import { program } from '../../src/program.ts'
 
@@ -47,13 +49,21 @@ describe('the recipe', () => {
     expect(await readFile(join(folder, 'preflight.xml'), 'utf8')).toContain('<testsuite')
   })
 
-  it('for systemd has a valid command', async () => {
+  it('for systemd records its audit, and does not pass without its history', async () => {
     const [, command = ''] =
       /^ExecStart=\/usr\/bin\/env restate-preflight (.+)$/m.exec(await text('restate-preflight.service')) ??
       []
-    const args = command.replace('/var/lib/restate-preflight/', '').split(' ')
-    // The audit profile needs metrics, which the healthy recording does not have.
-    expect((await preflight([...args, '--from', recorded('node-killed')])).exitCode).toBe(1)
+    await using cluster = await simulate()
+    const cwd = await mkdtemp(fixture('systemd-'))
+    const config = await blockOf('audit-a-cluster', '# restate-preflight.config.yaml')
+    await writeFile(
+      join(cwd, 'restate-preflight.yaml'),
+      config.replace('http://10.0.0.1:5122', cluster.node('n1').address),
+    )
+    const args = command.replaceAll(/\/var\/lib\/restate-preflight\/|\/etc\//g, '').split(' ')
+    expect(await preflight(args, { cwd })).toMatchObject({ exitCode: 0 })
+    await writeFile(join(cwd, 'history.db'), 'not a database')
+    expect(await preflight(args, { cwd })).toMatchObject({ exitCode: 3 })
   })
 
   // Skipped without systemd, for example on macOS and in small containers.
