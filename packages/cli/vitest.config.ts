@@ -4,4 +4,5 @@ export default isolating(
   'test/compat.test.ts',
   'test/snapshots.fuzz.test.ts',
   'test/standard-streams.test.ts',
+  'test/wiring/lost-output.test.ts',
 )

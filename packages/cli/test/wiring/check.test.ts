@@ -50,6 +50,12 @@ describe('check --all', () => {
     expect(await exitCodes(line, `-o json=${unwritable}`)).toEqual([2])
   })
 
+  it('prints commands that reach the cluster of their finding', async () => {
+    await configure('waiting')
+    const { stdout } = await run(`${line} -o json`)
+    expect(stdout.match(/"command": "restatectl .*/)?.[0]).toContain('127.0.0.1')
+  })
+
   it('applies waivers', async () => {
     await configure('waiting')
     const expires = new Date(Date.now() + 3_600_000)

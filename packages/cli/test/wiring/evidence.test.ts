@@ -76,3 +76,11 @@ describe.for(['probes', 'leaders'])('%s, while queries fail', (source) => {
     expect(await ask(await connect(killed), checks)).toEqual([null, 1])
   })
 })
+
+it.for([
+  ['health/calls-answered', true],
+  ['services/calls-start', true],
+  ['health/node-alive', false],
+] as const)('a run of only %s needs evidence: %s', async ([check, isNeeded]) => {
+  expect((await readReport(`gate ${check} --from healthy.json`)).evidence).toMatchObject({ isNeeded })
+})

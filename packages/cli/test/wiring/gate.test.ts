@@ -1,4 +1,6 @@
-import { beforeEach, describe, expect, it, vi } from 'vitest'
+import { writeFileSync } from 'node:fs'
+import { defineCheck, definePlugin, facts } from '@restate-preflight/core'
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import {
   configFile,
   deploy,
@@ -81,6 +83,14 @@ it('does not pass a saved report once its waiver has expired', async () => {
   expect(await deploy(args)).toMatchObject({ ran: ['on-fail'] })
 })
 
+it('prints only the requested report if a cluster fails and there is nothing to run', async () => {
+  const { addresses } = await startCluster({ nodes: 1, from: 'waiting' })
+  expect(await run(`gate provisioning -s ${addresses[0]} -o pretty`)).toMatchObject({
+    exitCode: 1,
+    stderr: '',
+  })
+})
+
 describe('a wait', () => {
   const startWaiting = async (): Promise<string> =>
     `provisioning -s ${(await startCluster({ nodes: 1, from: 'waiting' })).addresses[0]}`
@@ -104,6 +114,24 @@ describe('a wait', () => {
 })
 
 describe('a saved report', () => {
+  it('does not get past a freeze that began after it', async () => {
+    const { adminUrl } = await startCluster({ nodes: 1 })
+    await run(`check pre-deploy --admin-url ${adminUrl} -o json=report.json`)
+    const freeze = defineCheck({
+      id: 'acme/no-freeze',
+      should: 'there is no freeze',
+      facts: { step: facts.step },
+      run: ({ report }) => report('Deployments are frozen'),
+    })
+    vi.stubGlobal('acme', definePlugin('acme', [freeze]))
+    onTestFinished(() => void vi.unstubAllGlobals())
+    writeFileSync('acme.mjs', 'export default acme')
+    writeJson('frozen.json', { plugins: ['./acme.mjs'], enforceCustomChecks: true })
+    expect(await exitCodes('gate pre-deploy --report report.json', '', '--config frozen.json')).toEqual([
+      0, 1,
+    ])
+  })
+
   it('must include the selected checks', async () => {
     await run(`check ${passing} -o json=report.json`)
     expect(

@@ -78,7 +78,15 @@ describe('a run that asks whether calls work', () => {
       {},
       'inconclusive',
     ],
+    [
+      'is not excused by a medium finding',
+      { ...unproven, findings: [found('medium', outage)] },
+      {},
+      'inconclusive',
+    ],
+    ['is not excused by a waived custom check', { ...unproven, findings: [waived] }, {}, 'inconclusive'],
     ['does not pass a handler that has never answered', { findings: [unanswered] }, {}, 'inconclusive'],
+    ['ignores that handler on request', { findings: [unanswered] }, { failOnUnknown: 'never' }, 'degraded'],
     ['fails on that handler in an audit', { findings: [unanswered] }, { failOn: 'medium' }, 'failing'],
     ['lets a deployment cure that handler', { findings: [{ ...unanswered, advisory: true }] }, {}, 'ok'],
   ])('%s', (_, details, rules, verdict) => {
@@ -352,5 +360,6 @@ it.each([
     const isNeeded = (details: Partial<CheckReport>) =>
       isAwaited(check('health/a', { ...unknown, ...details }), { findings: [], gate })
     expect([isNeeded({}), isNeeded({ required: false })]).toEqual([required, optional])
+    expect(isNeeded({ outcome: 'pass', unknown: [] })).toBe(false)
   },
 )

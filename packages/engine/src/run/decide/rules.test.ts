@@ -146,6 +146,7 @@ const cases: readonly Case[] = [
   { rule: 'pass-stands', when: 'there is no time to wait for that view', reads: [[0, healthy], recheck(2, overdue)], checks: [minor], plan: noSettling, step: report },
 
   { rule: 'slow-read', when: 'the views have aged during the read', reads: [[0, slowly(healthy)]], step: after(0) },
+  { rule: 'slow-read', when: 'a brief read saw a node fail, and the time is over', reads: [[0, slowly(healthy)], [31, down('N3'), { recheckAfterMs: 0, isBrief: true }]], step: after(0) },
   { rule: 'pass-stands', when: 'the re-check after a slow read shows no change', reads: [[0, slowly(healthy)], recheck(4, healthy, 0)], step: report },
   { rule: 'new-failure', when: 'a connection broke during a slow read', reads: [[0, slowly(healthy)], recheck(4, cut, 0)], step: startOver },
   { rule: 'stale-view', when: 'a view is still overdue after a slow read', reads: [[0, slowly(healthy)], recheck(4, overdue, 0)], step: startOver },
