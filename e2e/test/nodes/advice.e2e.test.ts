@@ -113,11 +113,7 @@ describe('the advice of a finding solves it', () => {
           finds: ['consistency/logs-open not-reopened'],
           provoke: () => ctl('logs', 'seal', '3'),
         },
-        {
-          fault: 'num_partitions was edited by hand',
-          finds: ['consistency/partition-count-matches count-differs'],
-          ...edits.count,
-        },
+        edits.count,
         {
           fault: 'A new node has wrong metadata addresses',
           finds: ['provisioning/nodes-find-their-cluster orphan'],
@@ -240,11 +236,7 @@ describe('the advice of a finding solves it', () => {
           finds: ['consistency/key-space-covered-once gap'],
           ...edits.rangeEnd('1000000000000000000'),
         },
-        {
-          fault: 'A node name was mapped to another node by hand',
-          finds: ['consistency/names-lead-to-nodes lookup-differs'],
-          ...edits.name,
-        },
+        edits.name,
         {
           fault: 'A worker drains while the placement of a partition is frozen',
           finds: ['consistency/replicas-settled draining'],

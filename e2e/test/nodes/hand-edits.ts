@@ -12,8 +12,17 @@ export const handEdits = ({ patch, idOf }: ReturnType<typeof operatorOf>) => {
   const mapFirstTo = (name: string) => async () =>
     patch('nodes_config', '/name_lookup/n1', (await idOf(name)).slice(1))
   return {
-    count: inTable('/num_partitions', '25', '24'),
+    count: {
+      fault: 'num_partitions was edited by hand',
+      finds: ['consistency/partition-count-matches count-differs'],
+      ...inTable('/num_partitions', '25', '24'),
+    } satisfies Fault,
     rangeEnd: (end: string): HandEdit => inTable('/partitions/1/1/key_range/end', end, '1537228672809129301'),
-    name: { provoke: mapFirstTo('n2'), byHand: { after: mapFirstTo('n1') } },
+    name: {
+      fault: 'A node name was mapped to another node by hand',
+      finds: ['consistency/names-lead-to-nodes lookup-differs'],
+      provoke: mapFirstTo('n2'),
+      byHand: { after: mapFirstTo('n1') },
+    } satisfies Fault,
   }
 }
