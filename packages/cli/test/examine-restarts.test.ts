@@ -11,7 +11,7 @@ it.each([
   [
     'advises it if the configuration disables the check',
     2,
-    { checks: { 'consistency/generation-current': { enabled: false } } },
+    { checks: { 'consistency/generation-current': 'off' as const } },
     /Restart it/,
   ],
   [
