@@ -32,6 +32,7 @@ it('reports snapshots that are ahead of a restored log, until partitions can sta
   await rm(disk, { recursive: true })
   await execa('cp', ['-a', fixture('volume'), disk])
   await node.start()
+  await cluster.waitUntilServing({ settled: false })
   await ctl('snapshots', 'create')
   await expect
     .poll(async () => (await audit()).findings, eventually)
@@ -100,6 +101,7 @@ it.skipIf(etcd.skip)('calls no value refused that the nodes have not asked for y
     'N1',
     '--worker-state',
     'draining',
+    '--force',
   )
   const report = await audit()
   expect(problems(report)).toEqual([])
@@ -129,7 +131,7 @@ it('names the setting that brings back the data of a renamed node, and keeps fil
     'get schema_registry -o restatectl',
     'get schema_registry -o raw',
     'list -o json',
-    'diff store store -o pretty',
+    'diff n1 -o pretty',
   ]) {
     const file = fixture('secrets')
     await rm(file, { force: true })

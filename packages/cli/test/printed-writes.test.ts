@@ -142,5 +142,7 @@ it('sends a write to a node that has answered, although an unread node has fewer
 })
 
 it('prints no write before its finding is confirmed', async () => {
-  expect(writesIn(await judge(cachedAhead(9).build()))).toEqual([])
+  const { report } = await runInProcess('check --confirm off', { from: cachedAhead(9).build() })
+  expect(report.findings[0]).toMatchObject({ message: 'cache-ahead', confirmation: 'unconfirmed' })
+  expect(writesIn(report)).toEqual([])
 })
