@@ -50,10 +50,10 @@ describe('check --all', () => {
     expect(await exitCodes(line, `-o json=${unwritable}`)).toEqual([2])
   })
 
-  it('prints commands that reach the cluster of their finding', async () => {
+  it('prints commands that use the same configuration', async () => {
     await configure('waiting')
-    const { stdout } = await run(`${line} -o json`)
-    expect(stdout.match(/"command": "restatectl .*/)?.[0]).toContain('127.0.0.1')
+    const { stdout } = await run(`${line} --config ${configFile} -o json`)
+    expect(stdout.match(/"command": .*/g)).toContainEqual(expect.stringContaining(`--config ${configFile}`))
   })
 
   it('applies waivers', async () => {

@@ -1,0 +1,76 @@
+import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { type ClusterBuilder, deployment } from '@restate-preflight/testkit'
+import { describe, expect, it } from 'vitest'
+import { segment, withChain, withVersion } from '../test/chains.ts'
+import { after } from '../test/compared.ts'
+import { aged, runs } from '../test/runs.ts'
+
+const [a, b] = [segment(0, 1), segment(1, 10)]
+const compare = (...all: readonly (ClusterBuilder | Snapshot)[]) =>
+  valueOf(runs(...all), facts.earlierSnapshot)
+
+const withStored = (
+  builder: ClusterBuilder,
+  bodyVersion: number | null,
+  key = 'bifrost_config',
+): ClusterBuilder =>
+  builder.change(facts.stored, (stored) => stored && { ...stored, version: bodyVersion, bodyVersion }, key)
+
+describe('after all nodes have started', () => {
+  const good = () => withChain(10, a, b)
+  const restored = () => aged(withChain(9, a), 60)
+
+  it('nothing is lost if the values are the same', () => {
+    expect(compare(good(), aged(good(), 60))?.setbacks).toEqual([])
+  })
+
+  it('an older value is one loss, and no edit remains', () => {
+    expect(compare(good(), restored())).toMatchObject({
+      setbacks: [{ fallen: [{ key: 'bifrost_config', before: 10, after: 9 }], edited: [] }],
+      edits: [],
+    })
+  })
+
+  it('an epoch is not the first of the lost keys', () => {
+    const before = withStored(withStored(good(), 99, 'pp_epoch_0'), 99, 'nodes_config')
+    expect(compare(before, restored())?.setbacks?.[0]?.fallen.map(({ key }) => key)).toEqual([
+      'bifrost_config',
+      'nodes_config',
+      'pp_epoch_0',
+    ])
+  })
+
+  it.for([
+    ['an outdated cache', withStored(restored(), 10)],
+    ['a value without a readable version', withStored(aged(good(), 60), null)],
+  ] as const)('%s is not a loss', ([, later]) => {
+    expect(compare(good(), later)?.setbacks).toEqual([])
+  })
+
+  it('deployments are only lost if they could be read', () => {
+    const findLost = (later: ClusterBuilder) =>
+      compare(good().set(facts.deployments, [deployment()]), later)?.setbacks?.[0]?.deployments
+    expect(findLost(restored().set(facts.deployments, []))).toHaveLength(1)
+    expect(findLost(restored().lose(facts.deployments))).toEqual([])
+  })
+})
+
+describe('a lower version that was recorded without processes', () => {
+  const lower = () => withVersion('bifrost_config', 6)
+  const cached = lower().change(
+    facts.ident,
+    (ident) => ({ ...ident, cachedVersions: { ...ident.cachedVersions, logs: 9 } }),
+    'N3',
+  )
+
+  it.for([
+    ['no node has the earlier one', 1, lower()],
+    ['one node still has the earlier one', 0, cached],
+    ['one node does not answer', 0, lower().lose(facts.ident, 'N3')],
+  ] as const)('if %s, counts as %i restores', ([, count, later]) => {
+    const metadata = { versions: { bifrost_config: 9 }, features: null, policies: {} }
+    expect(
+      compare(after(withVersion('bifrost_config', 9), lower(), { metadata }), later)?.setbacks,
+    ).toHaveLength(count)
+  })
+})
