@@ -6,7 +6,7 @@ const maxListed = 4
 /** The message for a cluster whose nodes have all started since it has lost metadata. It forbids no restart, and advises no write. */
 export const wentBack = {
   summary: 'The cluster went back to an earlier state, or its metadata was edited',
-  details: 'All nodes have started since {seenAt}. {losses}.',
+  details: 'All nodes have started since {since}. {losses}.',
   impact:
     'After a restore, all calls, state and deployments since the backup are lost. No node has the earlier metadata any more, and writing it back can stop the cluster.',
   fix: [
@@ -16,9 +16,9 @@ export const wentBack = {
 
 /** The values for `wentBack`. */
 export const describeSetback = (
-  { seenAt, fallen, edited, deployments }: Setback,
+  { seenAt, isOlder, fallen, edited, deployments }: Setback,
   nameOf: NameOf,
-): { readonly seenAt: string; readonly losses: string } => {
+): { readonly since: string; readonly losses: string } => {
   const parts: Record<string, readonly string[]> = {
     'Deployments that are gone': deployments.map(
       ({ address, services }) => `${address} (${list(firstOf(services, maxListed))})`,
@@ -30,7 +30,7 @@ export const describeSetback = (
   const sentences = Object.entries(parts)
     .filter(([, items]) => items.length > 0)
     .map(([title, items]) => `${title}: ${firstOf(items, maxListed).join('; ')}`)
-  return { seenAt, losses: sentences.join('. ') }
+  return { since: isOlder ? 'the earlier values were seen' : seenAt, losses: sentences.join('. ') }
 }
 
 /** The steps of `wentBack`, with a waiver for only this finding. `key` is the key of the finding. */

@@ -86,6 +86,8 @@ export interface ServerProcess {
 export interface Setback {
   /** When the lost values were last seen. */
   readonly seenAt: Instant
+  /** Whether the values are older than `seenAt`, because an older version has recorded them without a time. */
+  readonly isOlder?: true
   readonly noticedAt: Instant
   /** The keys with a lower version. 0 is a missing key. */
   readonly fallen: readonly { readonly key: string; readonly before: number; readonly after: number }[]

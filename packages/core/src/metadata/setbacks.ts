@@ -47,12 +47,13 @@ export const withSetbacks = (
       now !== undefined && now.value.version === valueOf(snapshot, facts.stored, edit.key)?.bodyVersion
     return isStored && !fallenKeys.has(edit.key) ? { edit, now } : []
   })
-  const seenAt = (fallen[0] ?? ended[0]?.edit)?.witnesses?.seenAt
-  if (seenAt === undefined) return { ...compared, setbacks: recent }
+  const witnesses = (fallen[0] ?? ended[0]?.edit)?.witnesses
+  if (witnesses === undefined) return { ...compared, setbacks: recent }
 
   const nameOf = nodeNames(snapshot.nodes)
   const setback: Setback = {
-    seenAt,
+    seenAt: witnesses.seenAt,
+    ...(witnesses.areAssumed && { isOlder: true }),
     noticedAt: snapshot.takenAt,
     fallen: fallen.map(({ key, before, after }) => ({ key, before, after })),
     edited: ended.map(({ edit, now }) => ({

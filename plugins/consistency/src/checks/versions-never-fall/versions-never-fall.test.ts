@@ -60,7 +60,13 @@ checkTester(versionsNeverFall, {
         after(at(9), at(6), { metadata: { versions: { bifrost_config: 9 }, features: null, policies: {} } }),
         at(6),
       ),
-      findings: wentBack,
+      findings: [
+        {
+          message: 'went-back',
+          targets: ['bifrost_config'],
+          data: { since: 'the earlier values were seen' },
+        },
+      ],
     },
     {
       name: 'a lower version, not a restore, while one process still runs',
