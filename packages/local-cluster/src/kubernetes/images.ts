@@ -22,14 +22,21 @@ export interface Image {
 export const pause = (): Image => ({
   name: pauseImage,
   entrypoint: ['/bin/busybox', 'sleep', '2147483647'],
-  files: withLibraries('/bin/busybox', execaSync('sh', ['-c', 'command -v busybox']).stdout),
+  files: withLibraries('/bin/busybox', findBusybox()),
 })
 
-/** The server and restatectl. */
+const findBusybox = (): string => execaSync('sh', ['-c', 'command -v busybox']).stdout
+
+/** The server and restatectl, and the programs of the official image that printed repairs use. */
 export const restateImage = (version: ServerVersion): Image => ({
   name: `local.test/restate:${version}`,
   entrypoint: ['/bin/restate-server'],
-  files: { '/bin/restate-server': serverBinary(version), '/bin/restatectl': restatectlBinary() },
+  files: {
+    '/bin/restate-server': serverBinary(version),
+    '/bin/restatectl': restatectlBinary(),
+    ...withLibraries('/bin/sh', findBusybox()),
+    '/bin/seq': findBusybox(),
+  },
 })
 
 /** The command that was built in the folder `cli`, with the layout and the user of our Dockerfile, and the Node.js of this process. */
