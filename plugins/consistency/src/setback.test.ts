@@ -3,7 +3,9 @@ import { type ClusterBuilder, deployment } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { segment, withChain, withVersion } from '../test/chains.ts'
 import { after } from '../test/compared.ts'
+import { storedAt } from '../test/deployed.ts'
 import { aged, runs } from '../test/runs.ts'
+import { epoch } from '../test/values.ts'
 
 const [a, b] = [segment(0, 1), segment(1, 10)]
 const compare = (...all: readonly (ClusterBuilder | Snapshot)[]) =>
@@ -31,13 +33,23 @@ describe('after all nodes have started', () => {
     })
   })
 
-  it('an epoch is not the first of the lost keys', () => {
-    const before = withStored(withStored(good(), 99, 'pp_epoch_0'), 99, 'nodes_config')
-    expect(compare(before, restored())?.setbacks?.[0]?.fallen.map(({ key }) => key)).toEqual([
-      'bifrost_config',
-      'nodes_config',
-      'pp_epoch_0',
-    ])
+  it('an epoch comes last among the lost keys', () => {
+    const before = withStored(good(), 99, 'pp_epoch_0').set(facts.stored, storedAt(3), 'schema_registry')
+    const fallen = compare(before, restored().set(facts.stored, null, 'schema_registry'))?.setbacks?.[0]
+      ?.fallen
+    expect(fallen?.map(({ key }) => key)).toEqual(['bifrost_config', 'schema_registry', 'pp_epoch_0'])
+  })
+
+  it('a lower epoch is a loss, also after a run that could not decode it', () => {
+    const lower = () => aged(epoch(9, '8'), 60)
+    expect(compare(epoch(8, '9'), lower().lose(facts.epoch, '0'), lower())?.setbacks).toHaveLength(1)
+  })
+
+  it.for([facts.logs, facts.nodesConfiguration])('an edit stays while $id cannot be read', (fact) => {
+    expect(compare(good(), withChain(11, a), aged(withChain(11, a), 60).lose(fact))).toMatchObject({
+      setbacks: [],
+      edits: [{ key: 'bifrost_config' }],
+    })
   })
 
   it.for([
@@ -73,4 +85,12 @@ describe('a lower version that was recorded without processes', () => {
       compare(after(withVersion('bifrost_config', 9), lower(), { metadata }), later)?.setbacks,
     ).toHaveLength(count)
   })
+})
+
+it('does not take a lower version for a restore if no process was seen with the earlier one', () => {
+  const unseen = ['N1', 'N2', 'N3'].reduce(
+    (own, node) => own.lose(facts.clusterState, node).lose(facts.ident, node),
+    withVersion('pp_epoch_0', 9),
+  )
+  expect(compare(unseen, withVersion('pp_epoch_0', 6))?.setbacks).toEqual([])
 })

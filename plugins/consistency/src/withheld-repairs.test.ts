@@ -1,6 +1,6 @@
 /** Each doubt that withholds a repair, next to the same edit without that doubt. */
 import { facts, type Snapshot } from '@restate-preflight/core'
-import { draftOf } from '@restate-preflight/core/host'
+import { draftOf, type Recording } from '@restate-preflight/core/host'
 import type { LogletCopy } from '@restate-preflight/core/model'
 import type { ClusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
@@ -9,6 +9,7 @@ import { findingsIn } from '../test/re-check.ts'
 import { aged, readAfter, runs } from '../test/runs.ts'
 import { inGeneration, nodes, table } from '../test/values.ts'
 import { metadataNotEdited } from './checks/metadata-not-edited/metadata-not-edited.ts'
+import { agreedVersion, writeBack } from './repairs.ts'
 
 type Runs = readonly (ClusterBuilder | Snapshot)[]
 
@@ -43,6 +44,7 @@ describe('a lost segment', () => {
 
   it.for<readonly [string, Runs]>([
     ['nothing else has happened', [good(), edited()]],
+    ['the whole chain is empty', [good(), withChain(11)]],
     ['the log servers confirm it', [good(), confirmed()]],
     ['they also have an earlier segment', [good(), withCopy({ segment: 0, isSealed: true })]],
     ['they have a later segment of another log', [good(), withCopy({ logId: 1, segment: 2 })]],
@@ -116,8 +118,32 @@ describe('an edited node', () => {
 
 it.for<readonly [string, Runs]>([
   ['LSNs out of order', [withChain(10, a, segment(1, 1)), withChain(11, a, b)]],
+  ['a value that could not be read', [withChain(10, a).lose(facts.logs), withChain(11, a, b)]],
   ['a shared log', [table(8, () => ({ logId: 0 })), table(9)]],
   ['a gap in the partition IDs', [table(8, ({ id }) => (id === 3 ? { id: 7, logId: 7 } : {})), table(9)]],
 ])('does not undo the correction of %s', ([, all]) => {
   expect(findWrites(all)).toEqual([])
+})
+
+it.for([
+  ['off', [true]],
+  ['token', []],
+] as const)('compares the names in a capture with the redaction %s: %j', ([redaction, expected]) => {
+  const later: Recording = {
+    ...nodes(21, { name: 'n9' }).build(),
+    capture: { tool: { name: '', version: '' }, redaction, keyId: null, leftOut: [] },
+  }
+  expect(findWrites([nodes(20, {}), later])).toEqual(expected)
+})
+
+describe('a value from the memory of the nodes', () => {
+  it('has no version if no node answers', () => {
+    expect(agreedVersion('bifrost_config', nodes(20, {}).build().nodes, new Map())).toBeNull()
+  })
+
+  it('is written back with its secrets', () => {
+    expect(draftOf(writeBack('schema_registry', 6, 5)).command).toMatchObject({
+      input: { args: expect.arrayContaining(['--no-redact']) },
+    })
+  })
 })
