@@ -1,13 +1,7 @@
-import {
-  doubtRules,
-  judgeRules,
-  markdownTable,
-  outageRules,
-  thresholdTable,
-} from '@restate-preflight/core/host'
+import { doubtRules, judgeRules, markdownTable, outageRules } from '@restate-preflight/core/host'
 import { code, referencePage } from './page.ts'
 
-/** `docs/reference/judge.md`: the rules and thresholds of the judge of calls. */
+/** `docs/reference/judge.md`: the rules of the judge of calls. */
 export const judgePage = (): Promise<string> =>
   referencePage(
     { title: 'The rules for calls', from: 'packages/core/src/calls/judge' },
@@ -33,12 +27,8 @@ export const judgePage = (): Promise<string> =>
     ]),
     '## What the rules can miss',
     bullets(Object.entries(limits).flatMap(([name, texts]) => texts.map((text) => `${code(name)}: ${text}`))),
-    '## Thresholds',
-    "The setting [`outages`](../how-to/check-your-services.md#set-the-limits-of-a-handler) replaces some of these for a handler. Shares run from 0 to 1, and significance levels are those of Fisher's exact test.",
-    markdownTable(
-      ['name', 'value', 'reason'],
-      Object.entries(thresholdTable).map(([name, [value, reason]]) => [code(name), String(value), reason]),
-    ),
+    '## Change the limits',
+    'The setting [`outages`](../how-to/check-your-services.md#set-the-limits-of-a-handler) sets the limits of a handler. [The source](../../packages/core/src/calls/judge/thresholds.ts) has each built-in threshold with its reason.',
   )
 
 const bullets = (texts: readonly string[]): string => texts.map((text) => `- ${text}`).join('\n')

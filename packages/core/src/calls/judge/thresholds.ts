@@ -1,5 +1,5 @@
-/** Every threshold of the judge, with its reason. docs/reference/judge.md is generated from this table. */
-export const thresholdTable = {
+/** Every threshold of the judge, with its reason. Shares run from 0 to 1, and significance levels are those of Fisher's exact test. */
+const thresholdTable = {
   // Classify the calls
   lateFactor: [3, 'A call is late after this multiple of the usual duration. Ordinary calls vary by less.'],
   freshSeconds: [
