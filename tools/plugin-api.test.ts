@@ -44,7 +44,7 @@ it('the page of the plugin API lists exactly the exports of core/helpers', () =>
 it('the page of the plugin API has every property of a check that is not deprecated', () => {
   const check = defineCheck({ id: 'acme/any', should: 'any', facts: {}, run: () => {} })
   const [, section = ''] = /^## Checks$([^]*?)^## /m.exec(page) ?? []
-  const deprecated = readFileSync(join(root, 'docs/how-to/upgrade.md'), 'utf8')
+  const deprecated = readFileSync(join(root, 'docs/reference/earlier-releases.md'), 'utf8')
   const missing = Object.keys(check).filter(
     (name) => !section.includes(`\`${name}\``) && !deprecated.includes(`\`${name}\` of a check`),
   )

@@ -10,7 +10,10 @@ export const paymentsPrivate = defineCheck({
       if (!name.startsWith('Payment') || !isPublic) continue
       report(`${name} can be called through the ingress`, {
         key: name,
-        fix: `Run \`restate services config patch ${name} --public false\`.`,
+        fix: [
+          `Set \`ingressPrivate: true\` in the options of ${name}, so that each release is private.`,
+          `Until that release, run \`restate services config patch ${name} --public false\`.`,
+        ],
       })
     }
   },

@@ -1,15 +1,15 @@
 import type { DefaultTheme } from 'vitepress'
 import { sections } from './places.ts'
-import { guidesByReader } from './readers.ts'
+import { guideGroups } from './guide-groups.ts'
 import type { Page } from './stage.ts'
 
 type Item = DefaultTheme.SidebarItem
 
-/** Tutorials and guides share a sidebar by reader. Other sections list their pages by title, with collapsed subfolders. */
+/** Tutorials and guides share a sidebar. Other sections list their pages by title, with collapsed subfolders. */
 export const sidebarOf = (pages: readonly Page[]): DefaultTheme.SidebarMulti =>
   Object.fromEntries(
     sections.map(({ folder, title }) => {
-      if (folder === 'tutorial' || folder === 'how-to') return [`/${folder}/`, guidesByReader()]
+      if (folder === 'tutorial' || folder === 'how-to') return [`/${folder}/`, guideGroups()]
       const own = pages.filter(({ path }) => path.startsWith(`${folder}/`) && !path.endsWith('/index.md'))
       return [`/${folder}/`, [{ text: title, link: `/${folder}/`, items: itemsOf(own, `${folder}/`) }]]
     }),

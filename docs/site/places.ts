@@ -19,7 +19,7 @@ export const sections = [
   {
     folder: 'tutorial',
     title: 'Tutorials',
-    lead: 'Learn restate-preflight step by step, from the first command to a custom check.',
+    lead: 'Learn restate-preflight step by step, with a server on your own machine.',
   },
   { folder: 'how-to', title: 'How-to guides', lead: 'Instructions for common tasks.' },
   {
@@ -42,11 +42,13 @@ export const sourcesOfPages = (): ReadonlyMap<string, string> =>
       return [`reference/checks/${plugin}/${check}.md`, file] as const
     }),
     ['contributing.md', 'CONTRIBUTING.md'],
+    ['proofs.md', 'proofs/README.md'],
+    ['benchmarks.md', 'bench/README.md'],
     ['changelog.md', 'CHANGELOG.md'],
   ])
 
 /** The page for a linked file that is not a page itself. */
-export const pageOfFile = (file: string): string => `files/${file}.md`
+export const pageOfFile = (file: string): string => `files/${file.replace(/\.md$/, '')}.md`
 
 /** The target of a link in a source file, as a path in the repository; null if it does not exist. */
 export const linkedFile = (source: string, path: string): string | null => {

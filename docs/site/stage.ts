@@ -4,7 +4,7 @@ import { apiPages } from './api.ts'
 import { hrefsOf, localLink } from './links.ts'
 import { pageText } from './page-text.ts'
 import { isFolder, linkedFile, pageOfFile, root, sections, sourcesOfPages, staged } from './places.ts'
-import { guidesByReader } from './readers.ts'
+import { guideGroups } from './guide-groups.ts'
 
 /** The title of a page and other data for navigation. */
 export interface Page {
@@ -108,7 +108,8 @@ const maxColouredLines = 400
 
 const filePage = (file: string): string => {
   const text = readFileSync(join(root, file), 'utf8')
-  if (file.endsWith('.md')) return text
+  // Its links lead to files and folders that are not on the site.
+  if (file.endsWith('.md')) return withoutLinks(text)
   const extension = text.split('\n').length > maxColouredLines ? '' : extname(file).slice(1)
   const fence = '`'.repeat(3 + (text.includes('```') ? 1 : 0))
   return `---\nsearch: false\n---\n\n# \`${file}\`\n\n${fence}${languages[extension] ?? extension}\n${text.trimEnd()}\n${fence}\n`
@@ -153,12 +154,12 @@ const pluginPages = (pages: readonly Page[]): ReadonlyMap<string, string> => {
 
 const indexPage = ({ folder, title, lead }: (typeof sections)[number], pages: readonly Page[]): string => {
   const own = pages.filter(({ path }) => path.startsWith(`${folder}/`) && path.split('/').length === 2)
-  const list = folder === 'how-to' ? listedByReader() : own.map(listed)
+  const list = folder === 'how-to' ? listedByGroup() : own.map(listed)
   return ['---\neditLink: false\n---', `# ${title}`, lead, ...list].join('\n\n')
 }
 
-const listedByReader = (): readonly string[] =>
-  guidesByReader().flatMap(({ text, items }) => [
+const listedByGroup = (): readonly string[] =>
+  guideGroups().flatMap(({ text, items }) => [
     `## ${text}`,
     items.map((item) => `- [${item.text}](${item.link}.md)`).join('\n'),
   ])
@@ -166,5 +167,6 @@ const listedByReader = (): readonly string[] =>
 const listed = ({ title, path, lead }: Page): string => `- [${title}](/${path})${linkless(lead)}`
 
 /** Removes links, because they are relative to another page. */
-const linkless = (lead: string): string =>
-  lead === '' || lead.length > 300 ? '' : `: ${lead.replaceAll(/\[([^\]]*)\]\([^)]*\)/g, '$1')}`
+const linkless = (lead: string): string => (lead === '' || lead.length > 300 ? '' : `: ${withoutLinks(lead)}`)
+
+const withoutLinks = (text: string): string => text.replaceAll(/\[([^\]]*)\]\([^)]*\)/g, '$1')

@@ -16,3 +16,7 @@ export const readmeBlocks = async (language: string): Promise<string> => {
   const blocks = readme.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\``, 'gms'))
   return Array.from(blocks, ([, code]) => code).join('')
 }
+
+/** Replaces each node address 10.0.0.N of a guide with this address. */
+export const withAddress = (text: string, address: string): string =>
+  text.replaceAll(/http:\/\/10\.0\.0\.\d:5122/g, address)

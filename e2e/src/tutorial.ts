@@ -1,87 +1,81 @@
-import { copyFile, readFile, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { mkdir, readFile } from 'node:fs/promises'
+import { delimiter, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { restateBinary, serverBinary, serverVersions } from '@restate-preflight/local-cluster'
+import { unshare } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
+import { apartFromPace, isRecording } from './preflight.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
-
-/** Where the commands of a page run. */
-export interface Workbench {
-  readonly folder: string
-  readonly env: Readonly<Record<string, string>>
-}
+const codeBlock = /^```(\w+)\n(.*?)^```$/gms
 
 /** A file of `docs`. */
 export const pageFile = (name: string): string => join(root, 'docs', name)
 
+/** The command with which the pages start Restate. */
+export const startServer = 'npx --yes @restatedev/restate-server'
+
 /**
- * Does what a page says, from top to bottom: writes the files that it shows, types its commands, and returns the page with what was
- * really printed. What differs only in times is left as the page has it.
+ * Does what a page says, from top to bottom, in one shell and in a network of its own, where the default ports are free. Returns the page with
+ * what was really printed.
  *
- * A file is a block below a line that is its name in backticks and a colon. In a `console` block, lines that begin with `$ ` are
- * commands, and the lines below each are its output. `<!-- replay: NAME -->` above a block says which recorded cluster stands for
- * the one that the commands name with `-s`. To record one, run `check --save-snapshot` on a real cluster.
+ * A block that begins with a file name in a comment is saved. An `sh` block must succeed. A `console` block has a command after `$ `, and its output.
  */
-export const followPage = async (file: string, bench: Workbench): Promise<string> => {
-  const page = await readFile(file, 'utf8')
-  const shell = { lastCode: 0 }
-  const blocks = [...page.matchAll(/(?<before>[^\n]*)\n\n```(?<language>\w+)\n(?<body>.*?)^```$/gms)]
-  const replies = new Map<string, string>()
-  for (const { groups = {}, 0: whole } of blocks) {
-    const { before = '', language = '', body = '' } = groups
-    const name = /^`([\w.-]+)`:$/.exec(before)?.[1]
-    if (name !== undefined) await writeFile(join(bench.folder, name), body)
-    if (language !== 'console') continue
-    const replay = /^<!-- replay: ([\w-]+) -->$/.exec(before)?.[1] ?? null
-    const answer = await answered(body, bench, replay, shell)
-    replies.set(
-      whole,
-      whole.replace(body, () => answer),
-    )
-  }
-  return [...replies].reduce((text, [from, to]) => text.replace(from, () => to), page)
-}
-
-const answered = async (
-  body: string,
-  bench: Workbench,
-  replay: string | null,
-  shell: { lastCode: number },
+export const followPage = async (
+  page: string,
+  folder: string,
+  before: readonly string[] = [],
+  after: readonly string[] = [],
 ): Promise<string> => {
-  const parts = body.split(/^\$ /m).slice(1)
-  const answers: string[] = []
-  for (const part of parts) {
-    const end = part.indexOf('\n')
-    const [command, expected] = [part.slice(0, end), part.slice(end + 1)]
-    const output = await outputOf(command, bench, replay, shell)
-    answers.push(`$ ${command}\n${withoutTimes(output) === withoutTimes(expected) ? expected : output}`)
-  }
-  return answers.join('')
-}
-
-const outputOf = async (
-  command: string,
-  bench: Workbench,
-  replay: string | null,
-  shell: { lastCode: number },
-): Promise<string> => {
-  if (command === 'echo $?') return `${shell.lastCode}\n`
-  if (replay !== null) {
-    await copyFile(join(root, 'e2e/recorded/tutorial', `${replay}.json`), join(bench.folder, 'replayed.json'))
-  }
-  const typed = command.replace(/ -s http:\/\/\S+/, ' --from replayed.json')
-  const { exitCode, all } = await execa('bash', ['-c', typed], {
-    cwd: bench.folder,
-    // Warnings of npm are about the settings of the user who runs the test.
-    env: { ...bench.env, npm_config_loglevel: 'error', NO_COLOR: '1', FORCE_COLOR: undefined, CI: undefined },
-    all: true,
-    reject: false,
-    timeout: 60_000,
+  const blocks = [...page.matchAll(codeBlock)]
+  const steps = blocks.map(([, language = '', body = ''], index) =>
+    stepOf(language, body, `printed/${index}`),
+  )
+  const script = [`trap 'kill -9 $(jobs -p); wait' EXIT`, ...before.map(withStandIn), ...steps, ...after]
+  await mkdir(join(folder, 'printed'))
+  await execa('env', [...unshare, 'bash', '-ec', script.join('\n')], {
+    cwd: folder,
+    extendEnv: false,
+    env: {
+      PATH: [join(folder, 'global/bin'), dirname(restateBinary()), process.env['PATH'], '/usr/sbin'].join(
+        delimiter,
+      ),
+      HOME: folder,
+      COLUMNS: '100',
+      RESTATE_NODE_NAME: 'laptop',
+      RESTATE_PREFLIGHT_SKIP: isRecording ? undefined : apartFromPace.at(-1),
+      npm_config_prefix: join(folder, 'global'),
+      npm_config_offline: 'true',
+    },
+    timeout: 300_000,
     stdin: 'ignore',
   })
-  shell.lastCode = exitCode ?? 70
-  return all === '' ? '' : `${all.replaceAll(bench.folder, '~/acme')}\n`
+  const answered = await Promise.all(
+    blocks.map(async ([whole, language, body = ''], index) => {
+      if (language !== 'console') return whole
+      const output = await readFile(join(folder, `printed/${index}`), 'utf8')
+      return `\`\`\`console\n$ ${commandOf(body)}\n${output}\`\`\``
+    }),
+  )
+  return page.replaceAll(codeBlock, () => answered.shift() ?? '')
 }
 
-const withoutTimes = (text: string): string =>
-  text.replaceAll(/\d+(\.\d+)? ?ms\b/g, 'TIME').replaceAll(/duration_ms [\d.]+/g, 'TIME')
+const stepOf = (language: string, body: string, outputFile: string): string => {
+  if (language === 'sh') return withStandIn(body.trim())
+  if (language === 'console') return `{ ${commandOf(body)}; } > ${outputFile} 2>&1 || true`
+  const name = /^(?:#|\/\/) ([\w.-]+)\n/.exec(body)?.[1]
+  return name === undefined ? '' : `cat > ${name} <<'END'\n${body}END`
+}
+
+const commandOf = (body: string): string => body.slice('$ '.length, body.indexOf('\n'))
+
+/** Replaces the commands that need a registry or another terminal. */
+const withStandIn = (command: string): string => {
+  if (command === startServer) return `'${serverBinary(serverVersions[0])}' > server.log 2>&1 &`
+  if (command.startsWith('npm install @restatedev/'))
+    return `ln -s '${join(root, 'node_modules/@restatedev')}' node_modules/`
+  if (command === 'node payments.mjs')
+    return `${command} > service.log 2>&1 &\nuntil : < /dev/tcp/127.0.0.1/9083; do sleep 0.2; done 2> /dev/null`
+  // `set -e` ignores a failure before `&&`.
+  return `${command}\ntest $? = 0`
+}

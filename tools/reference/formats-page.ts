@@ -6,7 +6,7 @@ import { code, referencePage } from './page.ts'
 export const formatsPage = (schemas: readonly string[]): Promise<string> =>
   referencePage(
     { title: 'Formats of a report', from: 'packages/reporters/src/formats.ts' },
-    'Select formats with `restate-preflight check -o FORMAT[=FILE]`. You can repeat the flag, but only one format can be written to stdout. The exit code does not depend on the format. For examples, see [CI and monitoring](../how-to/choose-a-format.md). [Commands](cli.md) lists the formats of the other commands.',
+    'Select formats with `restate-preflight check -o FORMAT[=FILE]`. You can repeat the flag, but only one format can be written to stdout. The exit code does not depend on the format. For examples, see [CI systems](../how-to/gate-a-pipeline.md#show-the-report-in-your-ci-system) and [Prometheus](../how-to/use-prometheus.md#without-serve). [Commands](cli.md) lists the formats of the other commands.',
     markdownTable(
       ['format', 'description', 'media type'],
       Object.entries(formats).map(([name, { description, mediaType }], index) => [
@@ -15,6 +15,8 @@ export const formatsPage = (schemas: readonly string[]): Promise<string> =>
         code(mediaType),
       ]),
     ),
+    '## Nagios, Icinga and Checkmk',
+    'Use [check_restate.sh](../examples/recipes/check_restate.sh) as the plugin. For NRPE, add [nrpe.cfg](../examples/recipes/nrpe.cfg).',
     '## JSON',
     `The fields of each schema: ${schemas.map((name) => `[${name}](schema-${name}.md)`).join(', ')}.`,
     '## Signatures',

@@ -7,10 +7,10 @@ import { expect, it, onTestFinished } from 'vitest'
 import { parse } from 'yaml'
 import { noHelm, render } from '../../src/chart.ts'
 import { eventually } from '../../src/eventually.ts'
-import { blockOf } from '../../src/guides.ts'
+import { blockOf, withAddress } from '../../src/guides.ts'
 import { binary, fixture, preflight } from '../../src/preflight.ts'
 
-const recipe = (file: string): Promise<string> => blockOf('audit-a-cluster', `# ${file}`)
+const recipe = (text: string): Promise<string> => blockOf('audit-a-cluster', text)
 
 /** A folder with a check whose finding only fails an audit. */
 const workspace = async (config: string): Promise<string> => {
@@ -49,12 +49,12 @@ const expectAlerts = async (configFor: (address: string) => string): Promise<voi
 }
 
 it('alerts at the first failure of a nightly audit in serve', async () => {
-  const config = await recipe('restate-preflight.config.yaml')
+  const config = await recipe('schedules:')
   const cwd = await workspace(config)
   const env = { SLACK_URL: 'http://127.0.0.1:1' }
   expect(await preflight(['config', 'validate'], { cwd, env })).toMatchObject({ exitCode: 0 })
   // As the only schedule, the audit does not wait for the night.
-  await expectAlerts((address) => config.replace('http://10.0.0.1:5122', address).replace('default: 1m', ''))
+  await expectAlerts((address) => withAddress(config, address).replace('default: 1m', ''))
 })
 
 // Skipped only without Helm, and never with CI=true.
@@ -71,7 +71,7 @@ it.skipIf(noHelm)('alerts about an audit and an outage with the values for the c
 
 it('keeps the history of a CI job in its cache', async () => {
   await using cluster = await simulate()
-  const text = (await recipe('.gitlab-ci.yml')).replace('http://10.0.0.1:5122', cluster.node('n1').address)
+  const text = withAddress(await recipe('.gitlab-ci.yml'), cluster.node('n1').address)
   const { script, variables: env, cache } = (parse(text) as { readonly audit: Job }).audit
   const [first, second] = [await workspace(''), await workspace('')]
   const args = script[0].replace(/^npx --yes --package \S+ restate-preflight /, '').split(' ')

@@ -1,6 +1,6 @@
-/** Follows four guides on one real cluster, whose damage grows from test to test. With PREFLIGHT_RECORD=1, it saves their screens. */
+/** Follows three guides on one real cluster, whose damage grows from test to test. With PREFLIGHT_RECORD=1, it saves their screens. */
 import { once } from 'node:events'
-import { copyFile, readFile, writeFile } from 'node:fs/promises'
+import { copyFile, writeFile } from 'node:fs/promises'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
@@ -43,23 +43,6 @@ const inBackground = (reader: Reader, line: string) => {
   return stop
 }
 
-it('a custom check passes its test, and stops the gate until its fix has run', async () => {
-  const reader = await openGuide('write-a-check', cluster)
-  await succeeds(reader, await reader.block('npm init'))
-  for (const file of ['rules.ts', 'rules.test.ts', 'restate-preflight.config.yaml']) await reader.copy(file)
-  expect(await reader.block('// rules.ts')).toContain(
-    await readFile(join(repository, 'docs/examples/private-payments.ts'), 'utf8'),
-  )
-  expect(await succeeds(reader, 'node --test')).toContain('finds public payments')
-  const [, fix] = /Run `(.+)`/.exec(await reader.see('custom-check')) ?? []
-  await succeeds(
-    reader,
-    `RESTATE_CLI_CONFIG_HOME=. RESTATE_ADMIN_URL=${cluster.node('n1').adminUrl} ${fix} --yes`,
-  )
-  await succeeds(reader, 'restate-preflight gate pre-deploy -s http://10.0.0.1:5122')
-  await expect(developer.call('Payments/run')).rejects.toThrow('not public')
-})
-
 it('an audit finds a value that was written back, alerts, and passes after its repair', async () => {
   const reader = await openGuide('audit-a-cluster', cluster)
   const ctl = (words: string) => succeeds(reader, `restatectl -s http://10.0.0.1:5122 ${words}`)
@@ -68,9 +51,15 @@ it('an audit finds a value that was written back, alerts, and passes after its r
   await ctl('logs seal 0 --yes')
   await cluster.waitUntilServing()
   await reader.see('audit-passes')
+  const [, nightly = 'false'] = (await reader.block('MAILTO')).split('cd /srv/audit && ')
+  expect(await succeeds(reader, nightly)).toBe('')
   await ctl('metadata put --key bifrost_config old.json')
   await succeeds(reader, 'restate-preflight wait --for consistency/cache-matches-store')
   const damaged = await reader.see('audit-fails')
+  expect(await reader.run(nightly)).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringContaining('bifrost_config'),
+  })
 
   await using slack = createServer()
   reader.env['SLACK_URL'] = `http://${await listen(slack)}`
@@ -99,7 +88,7 @@ it('a gate deploys, refuses without a node, and accepts a waiver', async () => {
     deploy: { variables: object; script: string[] }
   }
   Object.assign(reader.env, deploy.variables)
-  await writeFile(join(reader.folder, 'deploy.sh'), '#!/bin/sh\necho Deployed.\n', { mode: 0o755 })
+  await succeeds(reader, await reader.block('chmod +x'))
   expect(await succeeds(reader, deploy.script.join('\n'))).toContain('Deployed.')
   await reader.see('gate-passes')
   await reader.copy('restate-preflight.config.yaml')

@@ -8,7 +8,7 @@ import { describe, expect, inject, it, onTestFinished } from 'vitest'
 import { parse } from 'yaml'
 import { repository } from '../../src/action-runner.ts'
 import { eventually } from '../../src/eventually.ts'
-import { blockOf } from '../../src/guides.ts'
+import { blockOf, withAddress } from '../../src/guides.ts'
 import { binary, fixture, preflight } from '../../src/preflight.ts'
 import { program } from '../../src/program.ts'
 
@@ -56,10 +56,7 @@ describe('the recipe', () => {
     await using cluster = await simulate()
     const cwd = await mkdtemp(fixture('systemd-'))
     const config = await blockOf('audit-a-cluster', '# restate-preflight.config.yaml')
-    await writeFile(
-      join(cwd, 'restate-preflight.yaml'),
-      config.replace('http://10.0.0.1:5122', cluster.node('n1').address),
-    )
+    await writeFile(join(cwd, 'restate-preflight.yaml'), withAddress(config, cluster.node('n1').address))
     const args = command.replaceAll(/\/var\/lib\/restate-preflight\/|\/etc\//g, '').split(' ')
     expect(await preflight(args, { cwd })).toMatchObject({ exitCode: 0 })
     await writeFile(join(cwd, 'history.db'), 'not a database')

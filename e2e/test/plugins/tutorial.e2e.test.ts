@@ -1,37 +1,46 @@
-import { copyFile, mkdtemp, rm } from 'node:fs/promises'
+/** Follows two pages with only the package file and one real server. With PREFLIGHT_RECORD=1, it saves their output in the pages. */
+import { copyFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
-import { basename, dirname, join } from 'node:path'
+import { basename, join } from 'node:path'
+import { skippedFor, whyNoOwnNetwork } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
-import { afterAll, beforeAll, describe, expect, inject, it } from 'vitest'
-import { followPage, pageFile } from '../../src/tutorial.ts'
-import { binary } from '../../src/preflight.ts'
+import { describe, expect, inject, it, onTestFinished } from 'vitest'
+import { binary, isRecording } from '../../src/preflight.ts'
+import { followPage, pageFile, startServer } from '../../src/tutorial.ts'
 
-let folder = ''
+/** Only a recording runs the checks that depend on the speed of the machine, so the counts of passed checks differ. */
+const comparable = (text: string): string => text.replaceAll(/[\d.]+(?:ms| passed)\b/g, 'N')
 
-beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'preflight-tutorial-'))
-})
+const follow = async (name: string, before?: readonly string[], after?: readonly string[]) => {
+  const folder = await mkdtemp(join(tmpdir(), 'tutorial-'))
+  onTestFinished(() => rm(folder, { recursive: true, force: true }))
+  await copyFile(inject('tarball'), join(folder, basename(inject('tarball'))))
+  const page = await readFile(pageFile(name), 'utf8')
+  const followed = await followPage(page, folder, before, after)
+  if (isRecording) await writeFile(pageFile(name), followed)
+  else expect(comparable(followed)).toBe(comparable(page))
+  return { folder, followed, results: followed.match(/^(?:Passed|Failed|Inconclusive|Deployed|✗ No)\b/gm) }
+}
 
-afterAll(() => rm(folder, { recursive: true, force: true }))
-
-/** After a deliberate change of an output, run `vitest run -u test/plugins/tutorial.e2e.test.ts` to update the page. */
-describe('the tutorial', () => {
-  it('lose-a-node.md shows the actual output', async () => {
-    const page = pageFile('tutorial/lose-a-node.md')
-    const followed = await followPage(page, {
-      folder,
-      env: { PATH: `${dirname(binary())}:${process.env['PATH'] ?? ''}` },
-    })
-    await expect(followed).toMatchFileSnapshot(page)
+// Skipped only without a network namespace, and never with CI=true.
+describe.skipIf(skippedFor(whyNoOwnNetwork()))('on the default ports', () => {
+  it('get-started.md shows the actual output', async () => {
+    const { results } = await follow('tutorial/get-started.md')
+    expect(results).toEqual(['Passed', 'Passed', 'Passed', 'Deployed', 'Failed'])
   })
 
-  it('your-first-check.md ends with a check that passes', async () => {
-    const page = pageFile('tutorial/your-first-check.md')
-    await copyFile(inject('tarball'), join(folder, basename(inject('tarball'))))
-    const followed = await followPage(page, { folder, env: { npm_config_offline: 'true' } })
-    expect(followed).toMatch(/^✓ \S+ works /m)
-    await expect(followed).toMatchFileSnapshot(page)
+  it('a custom check passes its test and the compiler, and its fix survives a registration', async () => {
+    const { folder, followed, results } = await follow(
+      'how-to/write-a-check.md',
+      [startServer, `'${binary()}' wait --for serving`],
+      ['curl -sS -X POST localhost:8080/Payments/charge > call.txt'],
+    )
+    expect(followed).toContain(await readFile(pageFile('examples/private-payments.ts'), 'utf8'))
+    expect(followed).toContain('✔ finds public payments')
+    expect(followed).toContain('the check acme/payments-private would fail')
+    expect(results).toEqual(['Failed', '✗ No', 'Passed', 'Passed'])
+    expect(await readFile(join(folder, 'call.txt'), 'utf8')).toContain('not public')
 
     const compiler = createRequire(import.meta.url).resolve('typescript/bin/tsc')
     const tsc = (...args: readonly string[]) =>

@@ -41,7 +41,9 @@ describe('the table of results', () => {
   })
 
   it('differs from a release only if the upgrade page has the case, with exactly its codes and an action', () => {
-    const page = readFileSync(new URL('../../../docs/how-to/upgrade.md', import.meta.url), 'utf8')
+    const page = ['how-to/upgrade', 'reference/earlier-releases']
+      .map((name) => readFileSync(new URL(`../../../docs/${name}.md`, import.meta.url), 'utf8'))
+      .join('\n')
     const rows = page.split('\n').map((line) => line.split(/ *\| */u).slice(1, -1))
     const changes = results.flatMap(({ run, earlier, today, corrected = run }) =>
       Object.values(earlier).flatMap((before) => (before === today ? [] : { corrected, before, today })),

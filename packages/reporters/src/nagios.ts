@@ -21,7 +21,7 @@ const maxLineLength = 240
 
 /**
  * `RESTATE OK - text | performance data`, then further lines. The exit code is the one of restate-preflight, not of a Nagios plugin:
- * `degraded` exits with 0, but Nagios expects 1. See docs/how-to/choose-a-format.md for a command that converts it.
+ * `degraded` exits with 0, but Nagios expects 1. See docs/examples/recipes/check_restate.sh for a command that converts it.
  */
 export const nagios: Reporter = (original) => {
   const report = printable(original)

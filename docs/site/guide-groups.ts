@@ -2,19 +2,19 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { root } from './places.ts'
 
-interface Reader {
+interface GuideGroup {
   readonly text: string
   readonly items: { readonly text: string; readonly link: string }[]
 }
 
-/** The tutorials and guides for each kind of reader, as the sections "For …" of `docs/index.md` list them. */
-export const guidesByReader = (): Reader[] =>
+/** The tutorials and guides in their groups, which are the sections of `docs/index.md` that have a list. */
+export const guideGroups = (): GuideGroup[] =>
   readFileSync(join(root, 'docs/index.md'), 'utf8')
     .split(/^## /m)
-    .filter((section) => section.startsWith('For '))
+    .filter((section) => section.includes('\n- ['))
     .map((section) => ({
       text: section.slice(0, section.indexOf('\n')),
-      items: Array.from(section.matchAll(/^- \[(.+)\]\((.+)\.md\)$/gm), ([, text = '', path = '']) => ({
+      items: Array.from(section.matchAll(/^- \[(.+)\]\((.+)\.md\)/gm), ([, text = '', path = '']) => ({
         text,
         link: `/${path}`,
       })),
