@@ -73,9 +73,15 @@ await cp(
   },
 )
 
-// The hand-written text of the pages. `explain` adds the headers.
-for await (const page of glob(['*.md', 'errors/*.md'], { cwd: '../../docs/reference' }))
-  await cp(`../../docs/reference/${page}`, `dist/reference/${page}`)
+// The pages and examples that `explain` prints. It adds the headers of checks and errors.
+const manual = [
+  'index.md',
+  '{tutorial,how-to,reference,explanation}/**/*.md',
+  'examples/*.ts',
+  'examples/recipes/*',
+]
+for await (const file of glob(manual, { cwd: '../../docs' }))
+  await cp(`../../docs/${file}`, `dist/manual/${file}`)
 for (const plugin of ['provisioning', 'health', 'consistency', 'services'])
   await cp(`../../plugins/${plugin}/src/checks`, 'dist/checks', {
     recursive: true,

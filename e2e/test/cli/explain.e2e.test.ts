@@ -1,4 +1,4 @@
-import { writeFile } from 'node:fs/promises'
+import { readFile, writeFile } from 'node:fs/promises'
 import { describe, expect, it } from 'vitest'
 import { fixture, preflight } from '../../src/preflight.ts'
 import { recording } from '../../src/recordings.ts'
@@ -71,6 +71,8 @@ describe('explain', () => {
 
   it.each([
     ['grade', /^# Grades/],
+    ['lifecycle', /^# Lifecycle\n/],
+    ['about-lifecycle', /^# States of clusters and nodes\n/],
     ['health', /^# health\n[^]*`health\/node-alive`/],
     ['provisioning', /^# provisioning[^]*`provisioning\/cluster-provisioned`/],
     ['pre-deploy', /^# pre-deploy\n[^]*Advisory findings of services/],
@@ -105,10 +107,43 @@ describe('explain', () => {
     expect([ofNodes, missing, noFact].map(({ exitCode }) => exitCode)).toEqual([0, 3, 2])
   })
 
-  it('requires an argument', async () => {
-    const { exitCode, stderr } = await explain()
-    expect(exitCode).toBe(2)
-    expect(stderr).toContain('RP1007')
-    expect(stderr).toContain(' limits,')
+  it('lists the guides without an argument, and prints each of them', async () => {
+    const { exitCode, stdout } = await explain()
+    const names = Array.from(stdout.matchAll(/\(`explain\s+(\S+)`\)/g), ([, name = '']) => name)
+    expect(exitCode).toBe(0)
+    expect(names.slice(0, 4)).toEqual(['get-started', 'gate-a-pipeline', 'audit-a-cluster', 'write-a-check'])
+    expect(names).toContain('limits')
+    for (const name of names)
+      expect(await explain(name), name).toEqual({
+        exitCode: 0,
+        stderr: '',
+        stdout: expect.stringMatching(/^# /),
+      })
+  })
+
+  it('requires an argument with --from', async () => {
+    expect(await explain('--from', recording('node-killed'))).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining('RP1007'),
+    })
+  })
+
+  it('prints an example file unchanged', async () => {
+    const file = new URL('../../../docs/examples/recipes/restate-preflight.timer', import.meta.url)
+    expect((await explain('audit-a-cluster')).stdout).toMatch(/`explain\s+restate-preflight\.timer`/)
+    expect(`${(await explain('restate-preflight.timer')).stdout}\n`).toBe(await readFile(file, 'utf8'))
+  })
+
+  it.each([
+    ['after a profile of the same name', '{ "profiles": { "upgrade": {} } }', /^# upgrade\n[^]*\n# Upgrade/],
+    ['if the configuration is invalid', '{ "plugins": [', /^# Upgrade/],
+    ['if a plugin is missing', '{ "plugins": ["./missing.mjs"] }', /^# Upgrade/],
+  ])('prints a guide %s', async (_, config, page) => {
+    const file = fixture('for-a-guide.json')
+    await writeFile(file, config)
+    expect(await explain('upgrade', '--config', file)).toMatchObject({
+      exitCode: 0,
+      stdout: expect.stringMatching(page),
+    })
   })
 })

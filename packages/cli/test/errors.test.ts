@@ -5,7 +5,8 @@ import { errorCatalogue } from '@restate-preflight/core/host'
 import { describe, expect, it } from 'vitest'
 import { commands } from '../src/commands.ts'
 import { describeError } from '../src/running/errors.ts'
-import { explainedPage, explainedWords, referencePage } from '../src/help/explained-pages.ts'
+import { explainedPage, explainedWords } from '../src/help/explained-pages.ts'
+import { manualPage } from '../src/help/manual.ts'
 
 const plain = { isTerminal: false, width: 100, color: false }
 
@@ -236,7 +237,7 @@ describe('explain', () => {
   })
 
   it('names the command for a link to another topic', async () => {
-    expect(await referencePage('configuration')).toContain(' (`explain limits`)')
+    expect(await manualPage('reference/configuration.md')).toContain(' (`explain limits`)')
   })
 
   it('starts the page of each code with its title and meaning', async () => {

@@ -10,15 +10,16 @@ import { factIn, factPage, factsByWord } from '../help/fact-page.ts'
 import { PreflightCommand } from '../running/base-command.ts'
 import { loadBuiltinPlugins } from '../plugins/builtin-plugins.ts'
 import { checkIds, checkPage, nearestHint, noSuchCheck } from '../help/check-page.ts'
-import { explainedPage, explainedWords, referenceNames, referencePage } from '../help/explained-pages.ts'
+import { explainedPage, explainedWords } from '../help/explained-pages.ts'
+import { gradePage, listTopics, manualPage, readManualFile } from '../help/manual.ts'
 import { configFlags } from '../flags/flags.ts'
 import { standardStreams } from '../output/streams.ts'
 import { prepare } from '../check/prepare.ts'
 
 export default class Explain extends PreflightCommand {
-  static override summary = 'Explain a check, an error code, a fact or a topic.'
+  static override summary = 'Print a guide, or explain a check or an error code.'
   static override description =
-    'It also explains plugins, profiles and states. The topics are the pages of the reference, such as grade, configuration, exit-codes and glossary. To list them, leave out the argument.'
+    'It also explains plugins, profiles, facts and states. The topics are the pages of the manual, such as get-started, troubleshooting and configuration, and its example files. For the table of contents, leave out the argument.'
   static override args = {
     word: Args.string({
       ignoreStdin: true,
@@ -33,6 +34,7 @@ export default class Explain extends PreflightCommand {
     }),
   }
   static override examples = [
+    '<%= config.bin %> explain get-started',
     '<%= config.bin %> explain RP4001',
     '<%= config.bin %> explain health/metadata-quorum',
     '<%= config.bin %> explain pre-deploy',
@@ -42,15 +44,30 @@ export default class Explain extends PreflightCommand {
 
   override async run(): Promise<void> {
     const { args, flags } = await this.parse(Explain)
-    if (args.word === undefined)
-      throw new PreflightError(
-        'RP1007',
-        `Name a check, a plugin, a profile, a fact, an error code, a state or one of these topics:\n${inLines(await referenceNames())}`,
-      )
-    if (flags.from !== undefined) return this.printFact(args.word, flags.from, flags)
-    const page = (await builtinPage(args.word)) ?? (await this.configuredPage(args.word, flags))
-    const { manualPretty } = await import('@restate-preflight/reporters/manual')
-    process.stdout.write(manualPretty(page, standardStreams().stdout))
+    const { word } = args
+    if (word === undefined) {
+      if (flags.from !== undefined)
+        throw new PreflightError('RP1007', '--from needs a fact, such as facts.services.')
+      return printPage(await manualPage('index.md'))
+    }
+    if (flags.from !== undefined) return this.printFact(word, flags.from, flags)
+    const path = (await listTopics()).get(word.toLowerCase())
+    if (path === undefined)
+      return printPage((await builtinPage(word)) ?? (await this.configuredPage(word, flags)))
+    if (path === `reference/${word.toLowerCase()}.md`) return printPage(await manualPage(path))
+    if (path.endsWith('.md'))
+      return printPage(`${await this.namesakePage(word, flags)}\n\n${await manualPage(path)}`)
+    process.stdout.write(await readManualFile(path))
+  }
+
+  /** The page of a profile or plugin with the name of a topic, such as `upgrade`. A broken configuration must not hide the manual. */
+  private async namesakePage(word: string, flags: ConfigFlags): Promise<string> {
+    try {
+      return await this.configuredPage(word, flags)
+    } catch (error) {
+      if (PreflightError.is(error)) return ''
+      throw error
+    }
   }
 
   /** The pages that depend on the configuration. */
@@ -71,7 +88,7 @@ export default class Explain extends PreflightCommand {
     const page = fact === undefined ? await checkPage(plugins, word) : await factPage(word, fact)
     if (page !== null) return page
     const names = [...profiles, ...plugins.map(({ namespace }) => namespace), ...facts.keys()]
-    const all = [...(await referenceNames()), ...explainedWords, ...checkIds(plugins), ...names]
+    const all = [...(await listTopics()).keys(), 'grade', ...explainedWords, ...checkIds(plugins), ...names]
     throw word.includes('/') ? noSuchCheck(word, all) : nothingToExplain(word, all)
   }
 
@@ -108,16 +125,15 @@ const builtinPage = async (word: string): Promise<string | null> => {
     const plugin = (await loadBuiltinPlugins()).find(({ namespace }) => namespace === known)
     return `${await explainedPage(known)}${plugin === undefined ? '' : `\n\n${pluginPage(plugin)}`}`
   }
-  if ((await referenceNames()).includes(lowercase)) return referencePage(lowercase)
+  if (lowercase === 'grade') return gradePage()
   if (/^rp\d/i.test(word)) throw nothingToExplain(word, explainedWords)
   return null
 }
 
-const inLines = (words: readonly string[]): string =>
-  words
-    .join(', ')
-    .replaceAll(/(.{1,76})(?: |$)/g, '$1\n')
-    .trimEnd()
+const printPage = async (page: string): Promise<void> => {
+  const { manualPretty } = await import('@restate-preflight/reporters/manual')
+  process.stdout.write(manualPretty(page, standardStreams().stdout))
+}
 
 const nothingToExplain = (word: string, known: readonly string[]): PreflightError =>
   new PreflightError('RP1009', `There is no page for "${word}".${nearestHint(word, known)}`, { target: word })

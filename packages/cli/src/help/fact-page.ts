@@ -1,6 +1,6 @@
 import { factOf, type FactDefinition, facts, type Plugin, type Snapshot } from '@restate-preflight/core'
 import { capitalized, collectorsOf } from '@restate-preflight/core/host'
-import { referencePage } from './explained-pages.ts'
+import { manualPage } from './manual.ts'
 
 /** The facts by the words that name them: `facts.NAME` as in a check, and their ID. Custom checks can give their own facts any name. */
 export const factsByWord = (plugins: readonly Plugin[]): ReadonlyMap<string, FactDefinition<unknown>> => {
@@ -20,7 +20,7 @@ export const factPage = async (
   word: string,
   { id, per, summary }: FactDefinition<unknown>,
 ): Promise<string> => {
-  const sections = (await referencePage('facts')).split(/^(?=#{2,3} )/mu)
+  const sections = (await manualPage('reference/facts.md')).split(/^(?=#{2,3} )/mu)
   const titled = (title: string): string | undefined =>
     sections.find((section) => section.replace(/^#+ /u, '').startsWith(`${title}\n`))
   const own = titled(id) ?? `## ${id}\n\n${capitalized(summary)}. A plugin collects it per ${per}.`
