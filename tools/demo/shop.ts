@@ -6,6 +6,8 @@ import { service } from '@restatedev/restate-sdk'
 export interface Shop extends AsyncDisposable {
   /** The endpoint of the next version, which is not registered yet. */
   readonly nextUri: string
+  /** The endpoint of a version of Payments that has `ingressPrivate`. */
+  readonly privateUri: string
   /** What the caller has seen so far. */
   readonly calls: { readonly succeeded: number; readonly failed: number }
 }
@@ -20,6 +22,11 @@ export const openShop = async (node: LocalNode): Promise<Shop> => {
   await using stack = new AsyncDisposableStack()
   const current = stack.use(await serveServices(services))
   const next = stack.use(await serveServices(services))
+  const fixed = stack.use(
+    await serveServices([
+      service({ name: 'Payments', handlers: { charge: works }, options: { ingressPrivate: true } }),
+    ]),
+  )
   await developer.register(current)
   const calls = { succeeded: 0, failed: 0 }
   const closing = new AbortController()
@@ -35,5 +42,10 @@ export const openShop = async (node: LocalNode): Promise<Shop> => {
   void keepCalling()
   stack.defer(() => closing.abort())
   const opened = stack.move()
-  return { nextUri: next.uri, calls, [Symbol.asyncDispose]: () => opened.disposeAsync() }
+  return {
+    nextUri: next.uri,
+    privateUri: fixed.uri,
+    calls,
+    [Symbol.asyncDispose]: () => opened.disposeAsync(),
+  }
 }

@@ -42,7 +42,8 @@ export const showThreeUses = async (
   await terminal.type('cat restate-preflight.config.yaml')
   await terminal.type(gate, 1)
   await terminal.capture(`${restate} services config patch Payments --public false`)
-  say(dim('\n   The demo makes Payments private.'))
+  await terminal.capture(`${restate} deployments register ${shop.privateUri}`)
+  say(dim('\n   The demo runs that command, and releases Payments with ingressPrivate.'))
 
   await showAudit(cluster, terminal, shop)
 
