@@ -64,15 +64,15 @@ const showAudit = async (cluster: LocalCluster, terminal: Terminal, { calls }: S
   const audit = `restate-preflight check audit --record -s ${cluster.node('n1').address}`
   terminal.showStep(
     'An audit finds damaged metadata while all calls still succeed.',
-    'The demo swaps the names of two nodes in nodes_config, which would break their next start.',
+    'After a first audit, the demo renames n3 in nodes_config, which would break its next start.',
   )
   const before = { ...calls }
-  const swap = [
-    ['n1', 'spare'],
-    ['n2', 'n1'],
-    ['spare', 'n2'],
-  ].map(([from, to]) => ({ op: 'move', from: `/name_lookup/${from}`, path: `/name_lookup/${to}` }))
-  await cluster.patchMetadata('nodes_config', JSON.stringify(swap))
+  // Only its record matters here.
+  await terminal.capture(`${audit} --fail-on never`)
+  const key = `--key nodes_config -s ${cluster.node('n1').address}`
+  await terminal.capture(
+    `restatectl metadata get ${key} | sed 's/"n3"/"n9"/' | restatectl metadata put ${key} -`,
+  )
   await terminal.type(`${audit} -o pretty -o json=audit.json`, 1)
   say(dim('\n   The demo runs the printed repair. restate-preflight itself never changes a cluster.'))
   await terminal.capture(await findRepair(join(terminal.folder, 'audit.json')))
