@@ -63,6 +63,9 @@ it.each([
     'ban and write',
   ],
   ['the clocks of the nodes have jumped', nodeClocksAhead(older(), day), 'ban and write'],
+  ['the clocks of the nodes were not read', older().forget(facts.clock), 'ban and write'],
+  ['they were not read, and our clock has jumped', readAfter(600, older().forget(facts.clock)), 'ban'],
+  ['only one of the clocks suggests a start', readAfter(day, nodeClocksAhead(older(), 600 - day)), 'ban'],
   ['all clocks have jumped', readAfter(600, older()), 'ban'],
   ['one node has started', aged(older(), 60, ['N2']), 'ban'],
   [
