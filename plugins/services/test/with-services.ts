@@ -84,3 +84,11 @@ export const moving = (calls: CallQuery, flags: string): readonly string[] => [
 const each = 'xargs -rn1 -P4 restate -y invocations'
 
 export const toLatest = { resumeOn: 'latest' } as const
+
+/** Twelve calls that have had no answer for minutes, of a service with these timeouts. */
+export const firstBatchWith = (
+  timeouts: Record<'inactivityTimeout' | 'abortTimeout', string>,
+): ClusterBuilder =>
+  withGroups([12, 'running', [300, 200], { deployment: null }]).change(facts.services, (all) =>
+    all.map((one) => ({ ...one, ...timeouts })),
+  )

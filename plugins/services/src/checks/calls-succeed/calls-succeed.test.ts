@@ -16,6 +16,7 @@ import {
   now,
   succeededAgo,
   toLatest,
+  firstBatchWith,
   withCart,
   withFailing,
   withGroups,
@@ -109,25 +110,15 @@ checkTester(callsSucceed, {
     },
   ],
   finds: [
-    ...(
-      [
-        ['15m', 'few-end'],
-        ['10m', 'no-answer'],
-      ] as const
-    ).map(([abortTimeout, message]) => ({
-      name: `${message} for a first batch on Lambda with an abort timeout of ${abortTimeout}`,
-      snapshot: withGroups([12, 'running', [300, 200], { deployment: null }]).change(facts.services, (all) =>
-        all.map((one) => ({ ...one, inactivityTimeout: '0s', abortTimeout })),
-      ),
-      findings: [{ message }],
+    ...[
+      { inactivityTimeout: '15m', abortTimeout: '10m', message: 'few-end' },
+      { inactivityTimeout: '0s', abortTimeout: '15m', message: 'few-end' },
+      { inactivityTimeout: '0s', abortTimeout: '10m', message: 'no-answer' },
+    ].map(({ message, ...timeouts }) => ({
+      name: `${message} for a first batch with ${JSON.stringify(timeouts)}`,
+      snapshot: firstBatchWith(timeouts),
+      findings: [{ message, severity: 'medium' as const }],
     })),
-    {
-      name: 'only a doubt about a first batch within its inactivity timeout',
-      snapshot: withGroups([12, 'running', [300, 200], { deployment: null }]).change(facts.services, (all) =>
-        all.map((one) => ({ ...one, inactivityTimeout: '15m' })),
-      ),
-      findings: [{ message: 'few-end', severity: 'medium' }],
-    },
     ...(
       [
         ['many-end-in-error', 'high', withGroups(working, [30, 'failed', [60, 1]])],
