@@ -1,7 +1,6 @@
 import { facts, type Snapshot } from '@restate-preflight/core'
 import type { Report } from '@restate-preflight/engine'
 import { formats } from '@restate-preflight/reporters/formats'
-import { clusterPage, summaryOf } from '@restate-preflight/server'
 import { clusterBuilder, deployment, handlerOutcomes, outcomes, service } from '@restate-preflight/testkit'
 import { simulate } from '@restate-preflight/testkit/simulation'
 import { beforeAll, describe, expect, it } from 'vitest'
@@ -10,6 +9,8 @@ import { runInProcess } from './in-process.ts'
 import { recordingOf } from './scenarios.ts'
 import { checkSimulated } from './simulated.ts'
 import { type Circumstances, crashingRule, deadNodeWaiver, failingRule, reportOn } from './situations.ts'
+
+const { clusterPage, summaryOf } = await import('@restate-preflight/server')
 
 interface Situation extends Circumstances {
   readonly name: string
