@@ -178,7 +178,7 @@ const withoutCostly = (real: Snapshot): Snapshot => {
 }
 
 /** Settings that were not read when the recordings were made. */
-const laterSettings = ['worker.invoker.concurrent-invocations-limit', 'metadata-update-interval']
+const laterSettings = ['worker.invoker.concurrent-invocations-limit']
 
 /** A snapshot without the keys, settings and facts that the older recording does not have. */
 const readAs = (real: Snapshot, look: Snapshot): Snapshot => {

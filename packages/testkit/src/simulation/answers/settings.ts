@@ -20,7 +20,6 @@ export const settingsOf = (model: ClusterModel, node: NodeModel): readonly Setti
   ['gossip-suspect-interval', '5s'],
   ['gossip-tick-interval', '100ms'],
   ['gossip-time-skew-threshold', '1s'],
-  ['metadata-update-interval', '10s'],
   [
     'metadata-client.addresses',
     JSON.stringify(metadataServersKnownTo(model, node).map(({ address }) => address)),
