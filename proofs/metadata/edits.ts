@@ -31,6 +31,8 @@ export interface Edit {
   readonly isInEtcd?: true
   /** Whether the edit comes before the first recorded audit. */
   readonly hasNoHistory?: true
+  /** What the advice asks a person to do before its commands. */
+  readonly byHand?: Make
   /** Another write between the audit and its repair. */
   readonly interfere?: Make
   /** The nodes that restart between the edit and the audit. */
@@ -154,7 +156,11 @@ export const edits: Readonly<Record<string, Edit>> = {
       cluster.patchMetadata('bifrost_config', '[{"op":"replace","path":"/logs/0/1/chain/1/0","value":2}]'),
     cause: /base LSN/,
   },
-  'removed-first-segment': { make: unset('bifrost_config', '/logs/0/1/chain/0'), cause: /trimmed/ },
+  'removed-first-segment': {
+    make: unset('bifrost_config', '/logs/0/1/chain/0'),
+    cause: /trimmed/,
+    byHand: (stage) => stage.configureSnapshots(),
+  },
   'other-nodeset': {
     make: replace('bifrost_config', /nodeset\\":\[[\d,]+\]/g, () => String.raw`nodeset\":[7,8,9]`),
     cause: /nodeset/,

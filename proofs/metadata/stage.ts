@@ -6,6 +6,8 @@ import {
   type EtcdServer,
   registerService,
   serveCounter,
+  snapshotSettings,
+  startObjectStore,
   within,
 } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
@@ -92,6 +94,16 @@ export class Stage implements AsyncDisposable {
   /** Registers the counter at a new endpoint. */
   async deploy(): Promise<void> {
     await registerService(this.cluster.node('n1').adminUrl, this.#services.use(await serveCounter()))
+  }
+
+  /** Restarts the nodes one at a time with a snapshot destination, which they keep until their next start. */
+  async configureSnapshots(): Promise<void> {
+    const env = snapshotSettings(this.#services.use(await startObjectStore()))
+    for (const node of this.cluster.nodes) {
+      await node.stopGracefully()
+      await node.start({ env })
+      await this.cluster.waitUntilServing()
+    }
   }
 
   /** The IDs of the deployments that the Admin API lists. */

@@ -47,6 +47,7 @@ export const tryEdit = async (stage: Stage, backup: Backup, name: string, edit: 
   const isRepaired = changesIn(report).length > 0
   if (isRepaired) {
     const damaged = await stage.save('damaged')
+    await edit.byHand?.(stage, saved)
     await edit.interfere?.(stage, saved)
     mistakes.push(...(await repair(stage, operator, report)))
     if (mistakes.length === 0 && (await stage.deployments()) !== deployments)
