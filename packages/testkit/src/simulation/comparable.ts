@@ -225,6 +225,7 @@ const settingsLine = (settings: NodeSettings, _: string, { snapshot }: NamedSnap
     'rocksdb-total-memory-size': _memory,
     'bifrost.replicated-loglet.sequencer-inactivity-timeout': _missingInOlderRecordings,
     'ingress.request-size-limit': _sizeLimit,
+    'metadata-update-interval': _updateInterval,
     'worker.invoker.http-proxy': _proxy,
     ...others
   } = settings
