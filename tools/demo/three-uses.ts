@@ -64,15 +64,14 @@ const showAudit = async (cluster: LocalCluster, terminal: Terminal, { calls }: S
   const audit = `restate-preflight check audit --record -s ${cluster.node('n1').address}`
   terminal.showStep(
     'An audit finds damaged metadata while all calls still succeed.',
-    'After a first audit, the demo renames n3 in nodes_config, which would break its next start.',
+    'The demo deletes schema_registry from the store, so a restart would lose all services.',
   )
   const before = { ...calls }
-  // Only its record matters here.
-  await terminal.capture(`${audit} --fail-on never`)
-  const key = `--key nodes_config -s ${cluster.node('n1').address}`
+  // The repair needs all nodes to have the release of the last step.
   await terminal.capture(
-    `restatectl metadata get ${key} | sed 's/"n3"/"n9"/' | restatectl metadata put ${key} -`,
+    `restate-preflight wait --for consistency/cache-matches-store -s ${cluster.node('n1').address}`,
   )
+  await cluster.deleteMetadata('schema_registry')
   await terminal.type(`${audit} -o pretty -o json=audit.json`, 1)
   say(dim('\n   The demo runs the printed repair. restate-preflight itself never changes a cluster.'))
   await terminal.capture(await findRepair(join(terminal.folder, 'audit.json')))
@@ -91,7 +90,7 @@ interface Findings {
 
 const findRepair = async (file: string): Promise<string> => {
   const { findings } = JSON.parse(await readFile(file, 'utf8')) as Findings
-  const repair = findings[0]?.actions.find(({ command }) => command?.includes('metadata patch'))?.command
+  const repair = findings[0]?.actions.find(({ command }) => command?.includes('metadata put'))?.command
   if (repair === undefined) throw new Error('the audit printed no repair')
   return repair
 }
