@@ -164,6 +164,7 @@ export const edits: Readonly<Record<string, Edit>> = {
   'other-nodeset': {
     make: replace('bifrost_config', /nodeset\\":\[[\d,]+\]/g, () => String.raw`nodeset\":[7,8,9]`),
     cause: /nodeset/,
+    isRepairable,
   },
   'zones-without-locations': { make: command('config set --log-replication {zone:2}'), cause: /no zone/ },
 

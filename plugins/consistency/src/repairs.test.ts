@@ -108,3 +108,10 @@ it('stores the epoch and the node of the running leader', () => {
     leader_metadata: { partition_id: 0, node_id: [1, 1] },
   })
 })
+
+it('restores a nodeset, and keeps a later segment', () => {
+  const [first, later] = [segment(0, 1), segment(1, 10)]
+  const snapshot = runs(withChain(8, first), withChain(11, segment(0, 1, [7]), later))
+  const stored = JSON.parse(JSON.stringify(storedLogs([1, 10])).replace('[1,2,3]', '[7]')) as Tree
+  expect(repaired(metadataNotEdited, snapshot, 'bifrost_config', stored)).toEqual(storedLogs([1, 10]))
+})

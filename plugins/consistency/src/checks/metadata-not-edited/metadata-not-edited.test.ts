@@ -222,6 +222,13 @@ describe('the patch for a lost segment', () => {
     ])
   })
 
+  it('restores only the nodeset of a segment that is still there, and keeps later segments', () => {
+    expect(patchFor(withChain(15, first, segment(1, 10, [7]), segment(2, 20)))).toMatchObject([
+      { op: 'add', path: '/logs/1/1/chain/0/1/params' },
+      { op: 'add', path: '/logs/1/1/chain/1/1/params', value: params },
+    ])
+  })
+
   it.each([
     ['a later segment is lost too', withRecords(later(), { segment: 2 })],
     [
@@ -229,8 +236,8 @@ describe('the patch for a lost segment', () => {
       withChain(11).change(facts.logs, (value) => ({ ...value, logs: value.logs.slice(1) })),
     ],
     [
-      'only its nodeset differs, some versions later',
-      withChain(15, first, segment(1, 10, [7]), segment(2, 20)),
+      'only its nodeset differs, but a node has started',
+      aged(withChain(15, first, segment(1, 10, [7]), segment(2, 20)), 60, ['N1']),
     ],
     ['it is sealed', withRecords(later(), { segment: 1, isSealed: true })],
     [

@@ -49,7 +49,8 @@ export const undoPatch = (
       // Restate creates a removed log again within seconds, and its replicas then mark themselves as broken on disk.
       if (stored === undefined || !order.includes(log.id)) return []
       const path = `/logs/${order.indexOf(log.id)}/1/chain`
-      return isOnlyWrite || isStillCurrent(log, stored, tails) ? forChain(log.chain, stored, path) : []
+      if (isOnlyWrite || isStillCurrent(log, stored, tails)) return forChain(log.chain, stored, path)
+      return hasNoneStarted ? forNodesets(log.chain, stored, path) : []
     }),
   )
 }
@@ -132,6 +133,19 @@ const forChain = (chain: readonly Segment[], stored: readonly Segment[], path: s
       .slice(kept)
       .map((segment): PatchOperation => ({ op: 'add', path: `${path}/-`, value: storedForm(segment) })),
   ]
+}
+
+/** Keeps later segments. A sequencer writes to the nodeset that it has started with, so the same sequencer shows where the records are. */
+const forNodesets = (chain: readonly Segment[], stored: readonly Segment[], path: string): Patch => {
+  const withoutNodeset = (segment?: Segment): string =>
+    JSON.stringify({ ...segment, loglet: { ...segment?.loglet, nodeset: [] } })
+  if (chain.some((segment, position) => withoutNodeset(segment) !== withoutNodeset(stored[position])))
+    return []
+  return chain.map(({ loglet }, position) => ({
+    op: 'add',
+    path: `${path}/${position}/1/params`,
+    value: paramsOf(loglet),
+  }))
 }
 
 /** Without the optional time of its creation, which a snapshot has only in milliseconds. */

@@ -6,8 +6,11 @@ import {
   type ClusterBuilder,
 } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
+import { expect, it } from 'vitest'
 import { epochOfPartition0 } from '../../../test/processors.ts'
 import { removedNodesUnused } from './removed-nodes-unused.ts'
+import { segment, withChain } from '../../../test/chains.ts'
+import { findingsIn } from '../../../test/re-check.ts'
 
 const without = (id: number, tombstones: readonly number[], builder = clusterBuilder()): ClusterBuilder =>
   builder.change(facts.nodesConfiguration, (configuration) => ({
@@ -127,4 +130,17 @@ checkTester(removedNodesUnused, {
     },
   ],
   skipped: [{ name: 'a cluster that is not provisioned', snapshot: unprovisionedBuilder() }],
+})
+
+it('advises new segments and trimming for a removed node, but not for an edited nodeset', () => {
+  const adviceWith = (tombstones: readonly number[]) => {
+    const cluster = withChain(5, segment(0, 1, [1, 2, 7])).change(facts.nodesConfiguration, (value) => ({
+      ...value,
+      tombstones,
+    }))
+    return JSON.stringify(findingsIn(removedNodesUnused, cluster.build()).map(({ texts }) => texts.fix))
+  }
+  expect(adviceWith([7])).toMatch(/reconfigure.*--trim-log/)
+  expect(adviceWith([])).toContain('explain')
+  expect(adviceWith([])).not.toMatch(/reconfigure|--trim-log/)
 })

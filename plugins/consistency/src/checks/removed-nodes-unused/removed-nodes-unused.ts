@@ -3,11 +3,13 @@ import {
   facts,
   hasExternalMetadataStore,
   leadersOf,
+  nodeKey,
   restatectl,
   type Target,
 } from '@restate-preflight/core'
 import { newestRaftConfiguration } from '@restate-preflight/core/helpers'
 import { strangersIn, usesOfNodes } from './uses.ts'
+import { correctByHand } from '../../repairs.ts'
 
 export const removedNodesUnused = defineCheck({
   id: 'consistency/removed-nodes-unused',
@@ -108,7 +110,10 @@ export const removedNodesUnused = defineCheck({
         ...(kind === null ? [] : places.map((id) => ({ kind, id }))),
       ]
       const data = { ...stranger, version: register.version }
-      report(message, data, { severity, targets, magnitude: places.length })
+      // A removed node leaves a tombstone. Without one, the nodeset was edited, and new segments or trimming would prevent its repair.
+      const isEdited = message === 'in-nodeset' && !register.tombstones.map(nodeKey).includes(node)
+      const advice = isEdited ? { fix: [correctByHand('consistency/removed-nodes-unused')] } : {}
+      report(message, data, { severity, targets, magnitude: places.length, ...advice })
     }
     if (found.length > 0) return
     // Epochs that could not be read may contain such a node. Of the metadata store, one member is enough.
