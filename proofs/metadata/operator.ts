@@ -15,7 +15,7 @@ interface AuditOptions {
 
 /** Commands that only read. Every other command of a report is pasted. */
 const reading =
-  /^restatectl (?:metadata get|status|sql|\S+ (?:list|list-servers|describe|get)) |^restate-preflight (?!waiver|.*-o restatectl)/
+  /^restatectl (?:status|sql|partitions \S+ show|\S+ (?:list|list-servers|describe|get)) |^restate-preflight (?!waiver|.*-o restatectl)/
 
 /** A person who records audits in a folder, and pastes whatever they print. */
 export class Operator {
