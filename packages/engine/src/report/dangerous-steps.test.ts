@@ -135,3 +135,26 @@ it('withholds only the trimming of logs while snapshots are ahead of them', () =
     { text: expect.stringContaining('Do not trim logs yet') as unknown },
   ])
 })
+
+it.each([
+  ['pp_epoch_0', 'partitions leadership unfreeze 0', false],
+  ['pp_epoch_0', 'partitions placement show', true],
+  ['pp_epoch_0', 'logs reconfigure', true],
+  ['bifrost_config', 'logs reconfigure', false],
+  ['bifrost_config', 'snapshots create --trim-log', false],
+  ['bifrost_config', 'logs describe 0', true],
+  ['bifrost_config', 'partitions leadership unfreeze 0', true],
+])('while %s is damaged, prints "%s": %s', async (id, line, isPrinted) => {
+  const check = defineCheck({
+    id: 'test/damage',
+    should: 'nothing is damaged',
+    facts: { register: facts.nodesConfiguration },
+    messages: { damaged: { summary: 'Damaged', keepNodesRunning: true }, other: { summary: 'Other' } },
+    run: ({ report }) => {
+      report('damaged', {}, { targets: [{ kind: 'metadata-key', id }] })
+      report('other', {}, { fix: [{ text: 'Run:', command: restatectl(...line.split(' ')) }] })
+    },
+  })
+  const { report } = await run(sourceOf(clusterBuilder()).source, [check], 'findings')
+  expect(JSON.stringify(report.findings).includes(`restatectl ${line}`)).toBe(isPrinted)
+})

@@ -8,6 +8,7 @@ import {
   toAction,
   withoutDanger,
 } from '@restate-preflight/core/host'
+import { parseEpochKey } from '@restate-preflight/core/model'
 import { insteadOfRestart, type RestartBan } from './restart-ban.ts'
 import { withSafeRestarts } from './safe-restarts.ts'
 
@@ -31,7 +32,7 @@ export const finishSteps = (
   for (const { finding, steps } of all.toSorted((a, b) => rank(a) - rank(b))) {
     const cautious = withoutDangerousSteps(steps, finding, snapshot)
     const safe =
-      ban === null ? withSafeRestarts(cautious, snapshot, finding.targets) : untilFirstStop(cautious, ban)
+      ban === null ? withSafeRestarts(cautious, snapshot, finding.targets) : untilFirstRisk(cautious, ban)
     const kept: ServerStep[] = []
     for (const step of safe) {
       // The repair of a cause changes what its consequences need.
@@ -58,13 +59,25 @@ const withoutDangerousSteps = (
   return allowed.map((action) => byAction.get(action) ?? plainStep(action))
 }
 
-/** This also holds for a node that does not answer: if it only hangs, it still has its memory. */
-const untilFirstStop = (steps: readonly ServerStep[], ban: RestartBan): readonly ServerStep[] => {
-  const first = steps.findIndex(({ tasks = [] }) => tasks.some((task) => stoppingTasks.includes(task)))
+const untilFirstRisk = (steps: readonly ServerStep[], ban: RestartBan): readonly ServerStep[] => {
+  const first = steps.findIndex((step) => stopsNode(step) || (!ban.mayPass && changesKey(step, ban.keys)))
   return first < 0 ? steps : [...steps.slice(0, first), plainStep(insteadOfRestart(ban))]
 }
 
-const stoppingTasks: readonly string[] = ['restart', 'configure', 'stop']
+/** This also holds for a node that does not answer: if it only hangs, it still has its memory. */
+const stopsNode = ({ tasks = [] }: ServerStep): boolean =>
+  tasks.some((task) => task === 'restart' || task === 'configure' || task === 'stop')
+
+/** The usual commands for logs and partitions fail on a damaged value, or build on it and so prevent its repair. */
+const changesKey = ({ action }: ServerStep, keys: readonly string[]): boolean => {
+  const command = commandOf(action)
+  if (typeof command !== 'object' || command.program !== 'restatectl') return false
+  const [group, name = '', verb] = command.args
+  if (group === 'partitions' && ['leadership', 'placement'].includes(name))
+    return verb !== 'show' && keys.some((key) => parseEpochKey(key) !== null)
+  const changesLogs = group === 'logs' && ['reconfigure', 'seal', 'trim'].includes(name)
+  return (changesLogs || command.args.includes('--trim-log')) && keys.includes('bifrost_config')
+}
 
 const plainStep = (step: ActionText): ServerStep => ({ action: toAction(step), tasks: [], nodes: undefined })
 

@@ -11,6 +11,8 @@ export interface RestartBan {
   readonly finding: Finding
   /** The IDs of all checks that forbid restarts for a reason of their own. */
   readonly checks: readonly string[]
+  /** The metadata keys that are damaged, as far as the findings name them. */
+  readonly keys: readonly string[]
   /** Whether it may be a cache that lags for seconds after a write, which a single read cannot tell from damage. */
   readonly mayPass: boolean
 }
@@ -30,10 +32,12 @@ export const findRestartBan = (
   const causes = dangers.filter(({ causedBy }) => causedBy === null)
   const finding = causes[0] ?? dangers[0]
   if (finding === undefined) return null
+  const targets = dangers.flatMap((danger) => danger.targets)
   const transitional = new Set(judged.filter(({ check }) => check.transitional).map(({ check }) => check.id))
   return {
     finding,
     checks: [...new Set([finding, ...causes].map(({ check }) => check))],
+    keys: targets.filter(({ kind }) => kind === 'metadata-key').map(({ id }) => id),
     mayPass: dangers.every(
       ({ check, confirmation }) => confirmation === 'unconfirmed' && transitional.has(check),
     ),
