@@ -63,6 +63,19 @@ const results: Reporter = {
 
 const include = ['src/**/*.test.ts', 'test/**/*.test.ts']
 
+const rootPattern = import.meta.dirname.replaceAll(/\W/g, '\\$&')
+
+/**
+ * Node.js loads these sources itself, because Vite would transform them again for each package that imports them. `vi.mock` does not reach
+ * them. They must only import each other, or a module would be loaded twice.
+ */
+const sharedSources = new RegExp(
+  `^${rootPattern}/(packages/(core|wire|engine|testkit)|plugins/[^/]+)/src/.*(?<!\\.test)\\.ts$`,
+)
+
+/** Watch mode only notices changes in what Vite has loaded. */
+const isSingleRun = process.argv.includes('run')
+
 const base = defineConfig({
   resolve: { conditions },
   ssr: { resolve: { conditions, externalConditions: conditions } },
@@ -72,6 +85,7 @@ const base = defineConfig({
     passWithNoTests: false,
     reporters: ['default', results],
     restoreMocks: true,
+    server: { deps: { external: isSingleRun ? [sharedSources] : [] } },
     setupFiles: ['seed-properties', 'keep-evidence'].map((name) =>
       join(import.meta.dirname, `tools/${name}.ts`),
     ),
