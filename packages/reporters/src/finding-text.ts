@@ -4,12 +4,14 @@ import type { Report } from '@restate-preflight/engine'
 import { targetText } from './phrases.ts'
 import { standingText } from './standing.ts'
 
+type Label = 'details' | 'impact' | 'fix' | 'targets' | 'note' | 'setting' | 'more'
+
 /** The texts of a finding by their label, for formats that show labels. Empty texts are left out. */
 export const findingTexts = (
   finding: Finding,
   report: Pick<Report, 'cluster' | 'findings' | 'gate'>,
   partsOf = stepParts,
-): readonly (readonly [label: string, text: string, command?: readonly string[]])[] =>
+): readonly (readonly [label: Label, text: string, command?: readonly string[]])[] =>
   [
     ['details', finding.details] as const,
     ['impact', finding.impact] as const,

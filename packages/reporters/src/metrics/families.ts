@@ -2,7 +2,6 @@ import { severities, type Severity } from '@restate-preflight/core'
 import {
   clusterStates,
   identifyingAddress,
-  noFabricAddress,
   nodeStates,
   type Standing,
   standingOf,
@@ -17,6 +16,7 @@ import {
 } from '@restate-preflight/engine'
 import type { Family, MetricSample } from './family.ts'
 import { storeFamilies } from './store-families.ts'
+import { parseSkipCause } from '../skip-causes.ts'
 
 type Labels = MetricSample['labels']
 
@@ -147,7 +147,7 @@ export const familiesOf = (report: Report): readonly Family[] => {
 }
 
 const hasOnlyAdminApi = ({ scope }: Report): boolean =>
-  scope?.nodes.status === 'not-examined' && scope.nodes.reason === noFabricAddress
+  scope?.nodes.status === 'not-examined' && parseSkipCause(scope.nodes.reason) === 'no-fabric-address'
 
 const handlerFamilies = (traffic: TrafficReport | undefined, labels: Labels): readonly Family[] => {
   if (traffic === undefined) return []

@@ -12,10 +12,9 @@ export const nodeLines = (page: Page, nodes: readonly NodeReport[]): Block => {
   if (nodes.length === 0) return []
   const isMixed = (of: (node: NodeReport) => string | null) =>
     new Set(nodes.flatMap((node) => of(node) ?? [])).size > 1
-  const shown = columns.filter(({ title }) => {
-    if (title === 'CLUSTER') return isMixed(({ fingerprint }) => fingerprint)
-    if (title === 'VERSION') return page.verbose || isMixed(({ version }) => version)
-    return page.verbose || !details.has(title)
+  const shown = columns.filter(({ isDetail, differsBy }) => {
+    if (isDetail === true && page.verbose) return true
+    return differsBy === undefined ? isDetail !== true : isMixed(differsBy)
   })
   const table = fittingTable(page, nodes, shown, nodeMark)
   // A node that has not joined is shown with its address, which may be too long for a line.
@@ -36,20 +35,27 @@ const column = (
   text: (node) => String(text(node) ?? none),
 })
 
-const columns: readonly Column<NodeReport>[] = [
+interface NodeColumn extends Column<NodeReport> {
+  /** Shown with -v. */
+  readonly isDetail?: true
+  /** Shown if the nodes differ in this value. */
+  readonly differsBy?: (node: NodeReport) => string | null
+}
+
+const columns: readonly NodeColumn[] = [
   column('NODE', 0, nodeName),
   column('STATE', 0, (node) => nodeWord(node)),
-  column('CLUSTER', 0, ({ fingerprint }) => fingerprint && `…${fingerprint.slice(-4)}`),
+  {
+    ...column('CLUSTER', 0, ({ fingerprint }) => fingerprint && `…${fingerprint.slice(-4)}`),
+    differsBy: ({ fingerprint }) => fingerprint,
+  },
   { ...column('UP', 2, ({ ageSeconds }) => age(ageSeconds)), alignRight: true },
   { ...column('LEADS', 2, ({ partitions }) => partitions?.leads), alignRight: true },
-  { ...column('FOLLOWS', 5, ({ partitions }) => partitions?.follows), alignRight: true },
-  column('VERSION', 3, ({ version }) => version),
-  column('LOCATION', 4, ({ location }) => location),
+  { ...column('FOLLOWS', 5, ({ partitions }) => partitions?.follows), alignRight: true, isDetail: true },
+  { ...column('VERSION', 3, ({ version }) => version), isDetail: true, differsBy: ({ version }) => version },
+  { ...column('LOCATION', 4, ({ location }) => location), isDetail: true },
   column('ADDRESS', 1, ({ id, address }) => (id === address ? null : address)),
 ]
-
-/** Shown with -v. */
-const details: ReadonlySet<string> = new Set(['FOLLOWS', 'LOCATION'])
 
 const noteLines = (page: Page, node: NodeReport): Block => {
   const { state, because, error, address } = node

@@ -2,19 +2,18 @@ import { agree, isOutOfReach, list } from '@restate-preflight/core'
 import {
   type CheckReport,
   type CheckResult,
-  historyFailureTexts,
   isAwaited,
   isIncomplete,
-  leftOutTexts,
   type NodeReport,
   type PluginReport,
   pluginsOf,
   type Report,
 } from '@restate-preflight/engine'
-import { isCounted, loweringGrade, noFabricAddress, pluginOf } from '@restate-preflight/core/host'
+import { isCounted, loweringGrade, pluginOf } from '@restate-preflight/core/host'
 import type { ScreenMark } from '../pretty/page.ts'
 import { namesIn } from '../node-names.ts'
 import { firstOf } from '@restate-preflight/core/helpers'
+import { parseSkipCause } from '../skip-causes.ts'
 
 /** What every format shows about a plugin. */
 export interface PluginLine extends PluginReport {
@@ -53,14 +52,14 @@ export const uncheckedPlugins = (report: Report): readonly UncheckedPlugins[] =>
   const unchecked = pluginsOf(report).filter((plugin) => !wasChecked(plugin))
   const byReason = Map.groupBy(unchecked, ({ reason }) => reason ?? '')
   return [...byReason].map(([reason, plugins]) => {
-    // Stored reports only have the text of a reason.
-    const isSelected = reason !== leftOutTexts['not-selected']
+    const cause = parseSkipCause(reason)
+    const isSelected = cause !== 'not-selected'
     return {
       names: plugins.map(({ name }) => name),
       reason,
       isSelected,
       text: isSelected ? `not checked (${reason})` : reason,
-      advice: reason === noFabricAddress ? 'To check them, pass a node with -s.' : null,
+      advice: cause === 'no-fabric-address' ? 'To check them, pass a node with -s.' : null,
     }
   })
 }
@@ -69,8 +68,13 @@ const wasChecked = ({ counts }: PluginReport): boolean =>
   Object.entries(counts).some(([result, count]) => result !== 'skipped' && count > 0)
 
 /** Whether the checks of a plugin have run, but had nothing to examine. */
-export const isIdle = ({ grade, reason, counts }: PluginReport): boolean =>
-  grade === null && reason !== historyFailureTexts.read && problems.every((result) => counts[result] === 0)
+export const isIdle = (plugin: PluginReport, report: Report): boolean =>
+  plugin.grade === null &&
+  !lacksHistory(plugin, report) &&
+  problems.every((result) => plugin.counts[result] === 0)
+
+const lacksHistory = ({ name }: PluginReport, { history }: Report): boolean =>
+  history?.notChecked.some((id) => pluginOf(id) === name) === true
 
 const problems = ['critical', 'high', 'medium', 'low', 'advisory', 'consequence', 'unknown'] as const
 
@@ -112,7 +116,7 @@ const sortChecks = (
 const maxNodes = 5
 
 const describeResults = (plugin: PluginReport, report: Report): readonly string[] => {
-  if (isIdle(plugin)) return []
+  if (isIdle(plugin, report)) return []
   const sorted = sortChecks(plugin, report)
   const parts = shownResults
     .filter((result) => sorted.has(result))
@@ -154,8 +158,8 @@ export const countTexts = ({ counts, advisory }: PluginReport): readonly string[
 
 const markPlugin = (plugin: PluginReport, report: Report): PluginLine['mark'] => {
   const { name, grade, counts } = plugin
-  if (isIdle(plugin)) return { glyph: '–', tone: 'faint' }
-  if (grade === null && (counts.unknown > 0 || plugin.reason === historyFailureTexts.read))
+  if (isIdle(plugin, report)) return { glyph: '–', tone: 'faint' }
+  if (grade === null && (counts.unknown > 0 || lacksHistory(plugin, report)))
     return { glyph: '?', tone: 'warning' }
   const isStopping = stoppingChecks(report).some((id) => pluginOf(id) === name)
   const isSevere = (grade === 'D' || grade === 'F') && !report.gate.passed && plugin.advisory !== true

@@ -61,7 +61,7 @@ const explainPass = (advisory: readonly Finding[], { run }: Report): string => {
 
 /** ` for services`, if built-in plugins were not checked, or a plugin lacks results. */
 const gradedPart = (report: Report): string => {
-  const checked = checkedPlugins(report).filter((plugin) => !isIdle(plugin))
+  const checked = checkedPlugins(report).filter((plugin) => !isIdle(plugin, report))
   const graded = checked.filter(({ grade }) => grade !== null).map(({ name }) => name)
   const isPartial =
     graded.length < checked.length ||
