@@ -30,7 +30,7 @@ const realRuns = async (folder: string): Promise<readonly Run[]> => {
   await using service = await serveCounter()
   await using cluster = await startCluster({ driver: 'processes', nodes: 3, startTimeoutMs: 60_000 })
   await cluster.provision({ partitions })
-  await registerService(cluster.nodes[0]?.adminUrl ?? '', service)
+  await registerService(cluster.node('n1'), service)
   await cluster.waitUntilServing()
   await using _callers = callAll(cluster.nodes, partitions, { everyMs: 10_000, patienceMs: 10_000 })
   const runs: Run[] = []

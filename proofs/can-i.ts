@@ -167,7 +167,7 @@ const prove = async (shape: string, service: CounterService): Promise<readonly A
   const settle = () => cluster.waitUntilServing({ timeoutMs: 120_000, stableForMs: 1_000 })
   await cluster.provision({ partitions: partitionsOf(layout), logReplication, partitionReplication })
   await settle()
-  await registerService(cluster.nodes[0]?.adminUrl ?? '', service)
+  await registerService(cluster.node('n1'), service)
   for (const name of Object.keys(restartedWith)) {
     await cluster.node(name).stopGracefully()
     await start(name)

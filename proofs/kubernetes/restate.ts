@@ -18,9 +18,9 @@ export const startRestate = async (
 }
 
 export const register = async (service: CounterService): Promise<void> => {
-  await registerService(`http://${hostOf('restate-0')}:9070`, {
-    uri: service.uri.replace('127.0.0.1', hostAddress),
-  })
+  const origin = `http://${hostOf('restate-0')}`
+  const node = { adminUrl: `${origin}:9070`, ingressUrl: `${origin}:8080` }
+  await registerService(node, { uri: service.uri.replace('127.0.0.1', hostAddress) })
 }
 
 /** Each step starts with a cluster that could lose a node. */

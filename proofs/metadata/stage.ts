@@ -93,7 +93,7 @@ export class Stage implements AsyncDisposable {
 
   /** Registers the counter at a new endpoint. */
   async deploy(): Promise<void> {
-    await registerService(this.cluster.node('n1').adminUrl, this.#services.use(await serveCounter()))
+    await registerService(this.cluster.node('n1'), this.#services.use(await serveCounter()))
   }
 
   /** Restarts the nodes one at a time with a snapshot destination, which they keep until their next start. */

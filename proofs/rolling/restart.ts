@@ -23,7 +23,7 @@ export const proveRestart = async (): Promise<boolean> => {
   await using service = await serveCounter()
   await using cluster = await startCluster({ driver: 'processes', nodes: 5, startTimeoutMs: 60_000 })
   await cluster.provision({ partitions })
-  await registerService(cluster.nodes[0]?.adminUrl ?? '', service)
+  await registerService(cluster.node('n1'), service)
   await cluster.waitUntilServing()
   await using restarts = await serveRestarts(cluster)
 

@@ -97,7 +97,7 @@ describe.skipIf(etcd.skip !== undefined)('a cluster whose etcd reaches its quota
     // A pipeline that repeats its deployment.
     const pipeline = (async () => {
       while (!registering.signal.aborted) {
-        await registerService(cluster.node('n1').adminUrl, service).catch(() => undefined)
+        await registerService(cluster.node('n1'), service).catch(() => undefined)
         await delay(500)
       }
     })()

@@ -45,7 +45,7 @@ describe.skipIf(program.skip)('a cluster that has grown', () => {
       'health/metadata-store-small': { options: { maxBytes: 5_000_000 } },
     }
     await writeFile(fixture('growth.config.json'), JSON.stringify({ checks: options }))
-    await registerService(cluster.nodes[0]?.adminUrl ?? '', service)
+    await registerService(cluster.node('n1'), service)
     vi.stubEnv('RESTATE_ADMIN_URL', cluster.nodes[0]?.adminUrl ?? '')
   })
   afterAll(async () => {
@@ -71,8 +71,7 @@ describe.skipIf(program.skip)('a cluster that has grown', () => {
   }
   /** Registers the service again and again until its deployments need much space. Returns the ID of an old one. */
   const deployOften = async (): Promise<string> => {
-    const deploy = (path: string) =>
-      registerService(cluster.nodes[0]?.adminUrl ?? '', { uri: `${service.uri}/${path}` })
+    const deploy = (path: string) => registerService(cluster.node('n1'), { uri: `${service.uri}/${path}` })
     // It needs the most space, so that it is enough to remove it.
     const oldest = await deploy('first'.repeat(50))
     for (let count = 100; ; count++) {

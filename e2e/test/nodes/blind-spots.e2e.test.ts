@@ -255,7 +255,7 @@ describe('one of three nodes', () => {
     await untilShown(cluster, ['check', '--settle', '0'], /^1 .* HIGH Partitions? .* failing to start on n3/)
     // Restate only takes a new snapshot of a partition that has changed.
     await using service = await serveCounter()
-    await registerService(cluster.node('n1').adminUrl, service)
+    await registerService(cluster.node('n1'), service)
     await solve(cluster, {
       args: [],
       faults: [

@@ -79,7 +79,7 @@ describe('a single node with unusual settings', () => {
     await using sleeper = await serveServices([
       defineService({ name: 'Sleeper', handlers: { wait }, options: { inactivityTimeout: 1 } }),
     ])
-    await registerService(cluster.node('n1').adminUrl, sleeper)
+    await registerService(cluster.node('n1'), sleeper)
     await restart('n1')
     await cluster.waitUntilServing({ settled: false })
     const callers = Array.from({ length: 120 }, () =>

@@ -23,9 +23,11 @@ export const serveCounter = (port = 0): Promise<CounterService> => {
   return serveServices([object({ name: 'Counter', handlers: { add, addLater } })], port)
 }
 
-/** Registers the service in a cluster. Returns the ID of the deployment. Throws if the admin API rejects it. */
-export const registerService = (adminUrl: string, service: Pick<CounterService, 'uri'>): Promise<string> =>
-  developerAt({ adminUrl, ingressUrl: '' }).register(service)
+/** Registers the service through a node. Returns the ID of the deployment once the ingress of that node knows it. */
+export const registerService = (
+  node: Parameters<typeof developerAt>[0],
+  service: Pick<CounterService, 'uri'>,
+): Promise<string> => developerAt(node).register(service)
 
 /** Calls `add` through the ingress of a node. Rejects unless the call succeeds. */
 export const addTo = async (
