@@ -30,6 +30,12 @@ it.each([
     chain(a, b, segment(2, 20)),
     chain(a, segment(2, 20)),
   ],
+  [
+    'a seal marker that stays',
+    withChain(10, a, b, sealMarker(1, 20)),
+    chain(a, b, sealMarker(1, 20)),
+    chain(a, sealMarker(1, 20)),
+  ],
   ['trimming', logs, chain(b), chain(a)],
   ['trimming of all known segments', logs, chain(segment(30, 900)), chain(segment(30, 1))],
   ['a start', third, nodes(21, inGeneration(5)), nodes(21, inGeneration(3))],
@@ -69,4 +75,10 @@ it.each([
 it('accepts the first partitions, but not the way back', () => {
   expect(findingsIn(metadataNotEdited, runs(withTable(8, { partitions: [] }), table(9)))).toEqual([])
   expect(findingsIn(metadataNotEdited, runs(table(8), withTable(9, { partitions: [] })))).toHaveLength(1)
+})
+
+it('accepts the repair of an unreadable segment, but not the way back', () => {
+  const unreadable = { ...b, loglet: { kind: 'unreadable', name: 'replicated', reason: 'no JSON' } } as const
+  expect(findingsIn(metadataNotEdited, runs(withChain(10, a, unreadable), chain(a, b)))).toEqual([])
+  expect(findingsIn(metadataNotEdited, runs(logs, chain(a, unreadable)))).toHaveLength(1)
 })

@@ -94,3 +94,18 @@ it('does not take a lower version for a restore if no process was seen with the 
   )
   expect(compare(unseen, withVersion('pp_epoch_0', 6))?.setbacks).toEqual([])
 })
+
+it('does not take a lower epoch for a restore because no cache has it', () => {
+  const lower = () => withVersion('pp_epoch_0', 6)
+  const metadata = { versions: { pp_epoch_0: 9 }, features: null, policies: {} }
+  expect(compare(after(withVersion('pp_epoch_0', 9), lower(), { metadata }), lower())?.setbacks).toEqual([])
+})
+
+it('keeps an edit that the running nodes have seen beside a restore that was recorded without processes', () => {
+  const metadata = { versions: { bifrost_config: 99, pp_epoch_0: 8 }, features: null, policies: {} }
+  const restored = after(withVersion('bifrost_config', 99), epoch(8, '9'), { metadata })
+  expect(compare(restored, epoch(9, '8'))).toMatchObject({
+    setbacks: [{ fallen: [{ key: 'bifrost_config' }], edited: [] }],
+    edits: [{ key: 'pp_epoch_0' }],
+  })
+})

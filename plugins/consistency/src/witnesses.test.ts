@@ -21,11 +21,19 @@ const adviceIn = (snapshot: Snapshot) =>
     })
     .join()
 
-const nodeClocksAhead = (builder: ClusterBuilder, seconds: number) =>
+const nodeClocksAhead = (builder: ClusterBuilder, seconds: number, error = 0) =>
   all.reduce(
-    (own, node) => own.set(facts.clock, { minAheadMs: 1_000 * seconds, maxAheadMs: 1_000 * seconds }, node),
+    (own, node) =>
+      own.set(
+        facts.clock,
+        { minAheadMs: 1_000 * (seconds - error), maxAheadMs: 1_000 * (seconds + error) },
+        node,
+      ),
     builder,
   )
+
+const withoutClocks = (builder: ClusterBuilder) =>
+  all.reduce((own, node) => own.lose(facts.clock, node), builder)
 
 /** N3 does not answer this machine. The admin nodes see it with this uptime, or as dead. */
 const hidden = (builder: ClusterBuilder, uptimeSeconds: number | null) => {
@@ -63,9 +71,14 @@ it.each([
     'ban and write',
   ],
   ['the clocks of the nodes have jumped', nodeClocksAhead(older(), day), 'ban and write'],
-  ['the clocks of the nodes were not read', older().forget(facts.clock), 'ban and write'],
-  ['they were not read, and our clock has jumped', readAfter(600, older().forget(facts.clock)), 'ban'],
+  ['the clocks of the nodes were not read', withoutClocks(older()), 'ban and write'],
+  ['they were not read, and our clock has jumped', readAfter(600, withoutClocks(older())), 'ban'],
   ['only one of the clocks suggests a start', readAfter(day, nodeClocksAhead(older(), 600 - day)), 'ban'],
+  [
+    'they were read too slowly to explain a jump of our clock',
+    readAfter(600, nodeClocksAhead(older(), -600, 30)),
+    'ban',
+  ],
   ['all clocks have jumped', readAfter(600, older()), 'ban'],
   ['one node has started', aged(older(), 60, ['N2']), 'ban'],
   [
@@ -116,4 +129,22 @@ it('reports an edit that 0.1.6 has recorded with both values, until all nodes ha
     { data: { changes: 'log 0: segment 1 base LSN 10 → 5' } },
   ])
   expect([recorded, later, runs(later, aged(edited(), 60))].map(adviceIn)).toEqual(['ban', 'ban', 'neither'])
+  const unseen = all.reduce(
+    (own, node) => own.lose(facts.clusterState, node).lose(facts.ident, node),
+    edited(),
+  )
+  expect(adviceIn(runs(recorded, unseen, edited()))).toBe('ban')
+})
+
+it('recognizes a restore if only one of the runs has read the wrong clocks of the nodes', () => {
+  const before = () => withChain(10, segment(0, 1), segment(1, 10))
+  const restored = () => aged(older(), 7_200)
+  const readFirst = runs(nodeClocksAhead(before(), day), readAfter(day, withoutClocks(restored())))
+  const readLast = runs(withoutClocks(before()), readAfter(day, nodeClocksAhead(restored(), -day)))
+  expect([readFirst, readLast].map(adviceIn)).toEqual(['neither', 'neither'])
+})
+
+it('keeps the repair after a run that has read neither a node nor the list of nodes', () => {
+  const blind = hidden(older(), null).lose(facts.nodesConfiguration)
+  expect(adviceIn(runs(good, older(), blind, older()))).toBe('ban and write')
 })

@@ -94,6 +94,19 @@ describe('a run that asks whether calls work', () => {
       verdict,
     )
   })
+
+  it('only advises ignoring unknowns where that would pass', () => {
+    const judge = (state: GateEvidence['state'], failOnUnknown: GatePolicy['failOnUnknown']) =>
+      gateOf(evidence({ ...unproven, state }), policy({}, { failOnUnknown })).gate
+    expect(judge('serving', 'required').reasons[0]?.text).toContain('--fail-on-unknown never')
+    expect(judge('no-contact', 'required').reasons[0]?.text).toBe('the cluster does not answer')
+    expect(judge('serving', 'never').rules).toContainEqual({
+      name: 'partitions-work',
+      limit: 'optional',
+      actual: 'none',
+      held: true,
+    })
+  })
 })
 
 const mediums = [found('medium'), found('medium'), found('low')]
