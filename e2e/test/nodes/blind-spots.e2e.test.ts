@@ -221,11 +221,11 @@ describe('one of three nodes', () => {
     skip(lacksServer('1.5.3'))
     await using cluster = await startCluster({ driver: 'processes', version: '1.5.3' })
     await cluster.provision({ partitions: 2 })
-    // A node that is upgraded before it has joined stays outside of the cluster.
+    // All must have joined: each later write by a node with 1.5.3 drops the version that n3 has registered.
     await vi.waitFor(async () => {
-      expect((await cluster.restatectl(['metadata', 'get', '--key', 'nodes_config'])).stdout).toContain(
-        '"n3"',
-      )
+      const { stdout } = await cluster.restatectl(['metadata', 'get', '--key', 'nodes_config'])
+      for (const state of [/"member"/g, /"read-write"/g, /"active"/g])
+        expect(stdout.match(state)).toHaveLength(3)
     }, eventually)
     const node = cluster.node('n3')
     await node.stopGracefully()
