@@ -159,7 +159,7 @@ describe('the only node of a cluster', () => {
     await cluster.provision({ partitions: 1 })
     await cluster.waitUntilServing({ settled: false })
     const address = cluster.addresses[0] ?? ''
-    const flags = ['--history', fixture('renamed.db')]
+    const flags = ['--history', fixture('new-name.db')]
     const record = () => check(address, { args: ['--record', ...flags] })
     const { fingerprint } = (await record()).cluster
 

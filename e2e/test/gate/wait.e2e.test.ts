@@ -82,7 +82,7 @@ describe('waiting for a real cluster', () => {
   })
 
   it('detects a degraded cluster, and ends at its deadline with the reason', async () => {
-    await preflight(['check', '-s', address, '-o', 'json', '--save-snapshot', fixture('before.json')])
+    await preflight(['check', '-s', address, '-o', 'json', '--save-snapshot', fixture('before-wait.json')])
     const degraded = wait(address, ['--for', 'degraded'])
     await cluster.node('n3').kill()
     expect(await degraded).toMatchObject({ met: true, exitCode: 0 })
@@ -119,7 +119,7 @@ describe('waiting for a real cluster', () => {
     await Promise.all(cluster.nodes.map((node) => node.start()))
     const fresh = await check(all)
     expect(problems(fresh)).toEqual(['provisioning/cluster-provisioned not-provisioned cluster'])
-    const compared = await check(all, { args: ['--since', fixture('before.json')] })
+    const compared = await check(all, { args: ['--since', fixture('before-wait.json')] })
     expect(findingOf(compared, 'consistency/lifecycle-goes-forward')).toMatchObject({
       message: 'cluster-went-back',
       severity: 'critical',
@@ -127,7 +127,7 @@ describe('waiting for a real cluster', () => {
     })
     expect(compared.gate.exitCode).toBe(1)
     await solve(cluster, {
-      args: ['consistency/lifecycle-goes-forward', '--since', fixture('before.json')],
+      args: ['consistency/lifecycle-goes-forward', '--since', fixture('before-wait.json')],
       faults: [
         {
           fault: 'All nodes start without their volumes',
