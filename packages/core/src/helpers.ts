@@ -46,7 +46,7 @@ export {
   type ValueLimit,
   valueLimitIn,
 } from './metadata/metadata-size-limit.ts'
-export { findSnapshotsAhead } from './cluster/snapshots-ahead.ts'
+export { findSnapshotsAhead, type LogFacts } from './cluster/snapshots-ahead.ts'
 export { changeText } from './metadata/diff/change.ts'
 export { changesOfEdit } from './metadata/edits.ts'
 export { cachedKeys, cachedVersion, isCachedKey } from './metadata/places.ts'

@@ -172,6 +172,15 @@ describe('a partition whose replicas all stop', () => {
     expect(answerWithout(1, cluster(replay))).toBe(answer)
   })
 
+  it('can start from a snapshot that is only ahead of the last status of its leader', () => {
+    const busy = cluster({ archived: '80', trimPoint: '30' }).change(facts.logletTails, (tails) => ({
+      ...tails,
+      copies: tails.copies.map((copy) => ({ ...copy, segment: 1 })),
+    }))
+    expect(answerWithout(1, busy)).toBe('yes')
+    expect(answerWithout(1, cluster({ archived: '80', trimPoint: '30' }))).toBe('no')
+  })
+
   it('needs the log servers of older segments', () => {
     expect(answerWithout(1, cluster({}).down('N3'))).toBe('no')
     expect(answerWithout(1, cluster({}).down('N4'))).toBe('yes')

@@ -96,7 +96,12 @@ const replicasDisagree = (snapshot: Snapshot): Caution | null => {
 /** Restate discards a new snapshot while the repository has a later one, so trimming the log would lose its records. */
 const snapshotsAhead = (snapshot: Snapshot): Caution | null => {
   const views = [...valuesOf(snapshot, facts.clusterState).values()]
-  if (views.every((view) => findSnapshotsAhead(view).size === 0)) return null
+  const logFacts = {
+    table: valueOf(snapshot, facts.partitionTable),
+    logs: valueOf(snapshot, facts.logs),
+    tails: valueOf(snapshot, facts.logletTails),
+  }
+  if (views.every((view) => findSnapshotsAhead(view, logFacts).size === 0)) return null
   const because = 'the latest snapshots are ahead of their logs'
   return {
     kind: 'snapshots-ahead',

@@ -1,20 +1,50 @@
-import { derived } from '../facts/derived.ts'
-import type { ClusterStateView } from '../model/index.ts'
+import { derived, logWithId } from '../facts/derived.ts'
+import type { ClusterStateView, LogletTails, Logs, PartitionTable } from '../model/index.ts'
+
+/** The facts that show how far the log servers have received each log. */
+export interface LogFacts {
+  readonly table?: PartitionTable | undefined
+  readonly logs?: Logs | undefined
+  readonly tails?: LogletTails | undefined
+}
 
 /**
  * The IDs of the partitions whose latest snapshot has records that their log lacks, as after a restore of the volumes without the bucket.
- * Only a leader that has caught up shows where the log ends.
+ * Replicas report their progress about a second late, so each new snapshot of a busy partition seems to be ahead. The log servers rule that out.
  */
-export const findSnapshotsAhead = derived(({ nodes }: ClusterStateView): ReadonlySet<number> => {
+export const findSnapshotsAhead = (
+  view: ClusterStateView,
+  { table, logs, tails }: LogFacts = {},
+): ReadonlySet<number> => {
+  const { ids, lsns } = findAheadOfReplicas(view)
+  if (ids.size === 0 || table === undefined || logs === undefined || tails === undefined) return ids
+  const copiesByLog = Map.groupBy(tails.copies, ({ logId }) => logId)
+  const ahead = new Set(ids)
+  for (const { id, logId } of table.partitions) {
+    const [archived, last] = [lsns.get(id), logWithId(logs, String(logId))?.chain.at(-1)]
+    if (archived === undefined || last === undefined) continue
+    const copies = copiesByLog.get(logId)?.filter(({ segment }) => segment === last.index) ?? []
+    const records = Math.max(firstOffset, ...copies.map(({ tail }) => tail)) - firstOffset
+    if (archived < BigInt(last.baseLsn) + BigInt(records)) ahead.delete(id)
+  }
+  return ahead
+}
+
+/** The offset of the first record in a loglet. */
+const firstOffset = 1
+
+/** The snapshots that no replica has reached, with their last LSNs. Only a leader that has caught up shows where the log ends. */
+const findAheadOfReplicas = derived(({ nodes }: ClusterStateView) => {
   const replicas = nodes.flatMap((node) => (node.state === 'alive' ? node.partitions : []))
-  const ahead = new Set<number>()
+  const lsns = new Map<number, bigint>()
   for (const [partition, own] of Map.groupBy(replicas, ({ partitionId }) => partitionId)) {
     const leader = own.find(
       ({ effectiveMode, replayStatus }) => effectiveMode === 'leader' && replayStatus === 'active',
     )
     if (leader?.archivedLsn == null || leader.lastAppliedLsn === null) continue
     const archived = BigInt(leader.archivedLsn)
-    if (own.every(({ lastAppliedLsn }) => BigInt(lastAppliedLsn ?? 0) < archived)) ahead.add(partition)
+    if (own.every(({ lastAppliedLsn }) => BigInt(lastAppliedLsn ?? 0) < archived))
+      lsns.set(partition, archived)
   }
-  return ahead
+  return { ids: new Set(lsns.keys()), lsns }
 })

@@ -35,6 +35,7 @@ export const partitionComponents = (parts: ClusterParts): readonly Component[] =
     .filter((node) => isActiveWorker(node) && workers.get(node.id) !== 'down')
     .map(({ id }) => id)
   const seen = { ...parts, views, workers }
+  const ahead = new Set([...views.values()].flatMap((view) => [...findSnapshotsAhead(view, parts)]))
   const placed = table.partitions.flatMap(({ id, logId }) => {
     const epoch = epochs.get(String(id))
     if (epoch === undefined) return [{ id: String(id), nodes: unreadReplicas, needed: [], replay: null }]
@@ -50,9 +51,9 @@ export const partitionComponents = (parts: ClusterParts): readonly Component[] =
     const others = candidates.filter((node) => !nodes.has(node))
     const archivedLsn = usableSnapshotLsn(id, others, seen)
     // A new replica starts from the latest snapshot even if the log is complete, and breaks if that is ahead of the log.
-    const isAhead = [...views.values()].some((view) => findSnapshotsAhead(view).has(id))
     const isBlocked =
-      (isAhead || parts.isRepositoryDown === true) && others.some((node) => needsRepository(parts, node))
+      (ahead.has(id) || parts.isRepositoryDown === true) &&
+      others.some((node) => needsRepository(parts, node))
     const takesLong = parts.isBeforeStep === true && lastLsnOf(id, views) - (archivedLsn ?? 0n) > maxReplay
     const replay =
       isCatchingUp || takesLong || isBlocked || chain.length === 0 || isFrozen(epoch.placementPolicy)

@@ -6,6 +6,7 @@ import { facts } from '../facts/facts.ts'
 import type { Lifecycle } from '../lifecycle/state.ts'
 import type {
   ClusterStateView,
+  LogletTails,
   Logs,
   Member,
   MetadataServerView,
@@ -15,7 +16,7 @@ import type {
   U64,
 } from '../model/index.ts'
 import { type NameOf, nodeNames } from '../words/node-names.ts'
-import { factOf, type Snapshot, valuesOf } from '../snapshot/snapshot.ts'
+import { factOf, type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
 import type { NodeReports } from './readiness.ts'
 import { membersIn } from '../members/weakness.ts'
 
@@ -26,6 +27,8 @@ export interface ClusterParts extends NodeReports {
   readonly logs: Logs
   /** By partition ID. If one was not read, its partition cannot start again without a replica. */
   readonly trimPoints: ReadonlyMap<string, U64>
+  /** Default: only the replicas show where a log ends. */
+  readonly tails?: LogletTails | undefined
   /** By metadata server. */
   readonly servers: ReadonlyMap<string, MetadataServerView>
   readonly nameOf: NameOf
@@ -58,6 +61,7 @@ export const partsOf = (
     logs: logs.value,
     epochs: valuesOf(snapshot, facts.epoch),
     trimPoints: valuesOf(snapshot, facts.trimPoint),
+    tails: valueOf(snapshot, facts.logletTails),
     views: valuesOf(snapshot, facts.clusterState),
     servers: valuesOf(snapshot, facts.metadataServer),
     identOf: (node) => brokenReadOf(snapshot, node) ?? factOf(snapshot, facts.ident, node),

@@ -30,6 +30,13 @@ checkTester(snapshotsTaken, {
         leader: { archivedLsn: '712', lastAppliedLsn: '712' },
       }),
     },
+    {
+      // As on a busy real cluster: the log servers have 42 records, and the leader reports its progress only once a second.
+      name: 'a snapshot that is newer than the last status of its leader',
+      snapshot: withSnapshots(clusterBuilder({ nodes: 1 }), hourly, {
+        leader: { archivedLsn: '42', lastAppliedLsn: '28' },
+      }),
+    },
     { name: 'a single worker without a snapshot destination', snapshot: clusterBuilder({ nodes: 1 }) },
     {
       name: 'workers that trim logs without snapshots, which another check reports',
@@ -65,6 +72,13 @@ checkTester(snapshotsTaken, {
           data: { gaps: ['Partition 0: the snapshot ends at LSN 712, and the log at LSN 162'] },
         },
       ],
+    },
+    {
+      name: 'a snapshot with one record more than the log servers have',
+      snapshot: withSnapshots(clusterBuilder({ nodes: 1, partitions: 1 }), hourly, {
+        leader: { archivedLsn: '43', lastAppliedLsn: '28' },
+      }),
+      findings: [{ message: 'ahead-of-log', targets: ['N1'], severity: 'medium' }],
     },
     ...(
       [

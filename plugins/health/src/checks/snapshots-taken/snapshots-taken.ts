@@ -1,4 +1,11 @@
-import { defineCheck, facts, freshness, replicasIn, restatectl } from '@restate-preflight/core'
+import {
+  clusterSubject,
+  defineCheck,
+  facts,
+  freshness,
+  replicasIn,
+  restatectl,
+} from '@restate-preflight/core'
 import { findSnapshotsAhead, versionsWith } from '@restate-preflight/core/helpers'
 import type { ClusterStateView, ReplicaView } from '@restate-preflight/core/model'
 import { partitionsOfWorker } from '../../led-partitions.ts'
@@ -15,10 +22,13 @@ export const snapshotsTaken = defineCheck({
     settings: facts.settings,
     views: facts.clusterState,
     configuration: facts.nodesConfiguration,
+    table: facts.partitionTable,
+    logs: facts.logs,
+    tails: facts.logletTails,
   },
   // Older versions do not report their settings.
   applies: { restate: versionsWith('settings-table') },
-  absence: { reported: ['ident'], handled: ['views'] },
+  absence: { reported: ['ident'], handled: ['views'], spared: ['table', 'logs', 'tails'] },
   // A new leader needs a few seconds to read its latest snapshot.
   settleMs: 10_000,
   required: false,
@@ -83,7 +93,7 @@ export const snapshotsTaken = defineCheck({
     },
   },
   run(context) {
-    const { target, facts, look, report, notApplicable } = context
+    const { target, facts, look, available, report, notApplicable } = context
     const node = target.id
     const { roles } = answeredValue(look('ident'), node, context)
     if (!roles.includes('worker')) return notApplicable('the node does not have the worker role')
@@ -96,7 +106,12 @@ export const snapshotsTaken = defineCheck({
       return
     }
     const { view, led, uptimeSeconds } = partitionsOfWorker(context)
-    const ahead = led.filter(({ partitionId }) => findSnapshotsAhead(view).has(partitionId))
+    const aheadIds = findSnapshotsAhead(view, {
+      table: available('table').get(clusterSubject),
+      logs: available('logs').get(clusterSubject),
+      tails: available('tails').get(clusterSubject),
+    })
+    const ahead = led.filter(({ partitionId }) => aheadIds.has(partitionId))
     if (ahead.length > 0) {
       const gaps = ahead.map(
         (one) =>
