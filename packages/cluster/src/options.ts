@@ -41,6 +41,8 @@ export interface IngressOptions {
   readonly probes?: boolean | undefined
   /** Timeout for the connection of a probe, and for its answer. Default: at least 1500, and 3000. */
   readonly timeoutMs?: number | undefined
+  /** For how long further probes may tell a rate limit from a proxy that refuses at random. Default: until they have. */
+  readonly confirmMs?: number | undefined
 }
 
 /** Options of a collection. */

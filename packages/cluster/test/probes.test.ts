@@ -139,6 +139,25 @@ describe('probes', () => {
     },
   )
 
+  it.concurrent.each([
+    [undefined, 20],
+    [0, 4],
+  ])(
+    'with %s ms for it, confirm a limit whose refusals are scattered with %i answers',
+    async (confirmMs, answers) => {
+      let received = 0
+      using proxy = await serve((_request, response) => {
+        response.writeHead(received++ === 1 ? 503 : 404).end('invocation not found')
+      })
+      await using large = await simulate({ nodes: 1, partitions: 24 })
+      const ingress = { url: new URL(proxy.url), confirmMs }
+      await using cluster = openCluster({ addresses: parseAddresses(large.addresses), ingress })
+      const [probes] = valueOf(await cluster.collect(), facts.probes)?.ingresses ?? []
+      expect(probes?.answered).toHaveLength(24)
+      expect(probes?.refusals).toEqual({ status: 503, count: 1, requests: 25 + answers })
+    },
+  )
+
   it('show nothing about the cluster if the port is closed', async () => {
     const gone = await serve(answering(404))
     gone[Symbol.dispose]()

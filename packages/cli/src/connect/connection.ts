@@ -66,6 +66,8 @@ const connectionOf = async (settings: Settings): Promise<ClusterOptions> => {
       url: ingress.url === undefined ? undefined : new URL(ingress.url),
       token: ingress.token?.trim(),
       probes: ingress.probes,
+      // A healthy cluster must not miss the deadline because of this.
+      confirmMs: settings.timeoutMs / 4,
     },
     singleAddress,
     connectTimeoutMs,

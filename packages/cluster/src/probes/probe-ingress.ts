@@ -17,6 +17,8 @@ export interface Ingress {
   readonly passage?: Passage<AbortSignal> | undefined
   /** Whether the user has named it. */
   readonly isConfigured?: boolean
+  /** See `IngressOptions`. */
+  readonly confirmMs?: number | undefined
   /** Each request adds its response. */
   readonly responses: IngressResponse[]
   readonly meter: Meter
@@ -92,7 +94,11 @@ export const probeThrough = async (ingress: Ingress, keys: ReadonlyMap<number, b
     ),
   )
   const { probes: results, refusedWith } = mayHaveProxy(ingress)
-    ? await repeatSlowly(burst, (pauseMs, id) => pause(ingress, pauseMs).then(() => probe(id)))
+    ? await repeatSlowly(
+        burst,
+        (pauseMs, id) => pause(ingress, pauseMs).then(() => probe(id)),
+        ingress.confirmMs,
+      )
     : { probes: burst }
   // If some probes get through, the limit of a proxy may only have been reached by the others.
   if (results.length > 0 && results.every(({ response }) => isLimit(response)))

@@ -91,6 +91,7 @@ export const createProber = (options: ClusterOptions, now: () => Date): Prober =
             address: endpoint.address,
             passage: way,
             isConfigured: node === null,
+            confirmMs: options.ingress?.confirmMs,
             responses: [],
             meter,
             signal,

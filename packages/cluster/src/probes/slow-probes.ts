@@ -19,7 +19,9 @@ export const longestPauseMs = 1_100
 /** Each refusal slows the pace by one step. */
 const pausesMs = [150, 550, longestPauseMs]
 /** A balancer with a dead backend also lets single probes through, but not several in a row. */
-const answersInRow = 5
+const answersInRow = 4
+/** One more rules out a proxy that refuses every fifth request. */
+const answersToConfirm = 5
 /** A proxy that refuses a fifth of all requests at random answers this many in a row in 1 % of the cases. */
 const answersAfterScatter = 20
 const maxMs = 15_000
@@ -39,10 +41,11 @@ export interface Repeated {
   readonly refusedWith?: number
 }
 
-/** Repeats the probes of a burst that a proxy may have stopped, one at a time. */
+/** Repeats the probes of a burst that a proxy may have stopped, one at a time. After `confirmMs`, `answersInRow` are enough. */
 export const repeatSlowly = async (
   burst: readonly Probe[],
   probeAfter: (pauseMs: number, id: number) => Promise<Probe>,
+  confirmMs = Infinity,
 ): Promise<Repeated> => {
   const hasAnswer = burst.some(isAnswered)
   const failed = burst.filter(
@@ -52,11 +55,16 @@ export const repeatSlowly = async (
   const isLimited = failed.every(({ response }) => isLimit(response))
   if (isLimited && hasAnswer) return { probes: burst }
 
-  const neededInRow = isScattered(burst) ? answersAfterScatter : answersInRow
-  const endMs = performance.now() + maxMs
+  const wantedInRow = isScattered(burst) ? answersAfterScatter : answersToConfirm
+  const startMs = performance.now()
   const answered: Probe[] = []
   let [refusals, inRow] = [0, 0]
-  while (inRow < neededInRow || (answered.length < failed.length && performance.now() < endMs)) {
+  const isDone = (): boolean => {
+    const spentMs = performance.now() - startMs
+    if (inRow < (spentMs < confirmMs ? wantedInRow : answersInRow)) return false
+    return answered.length >= failed.length || spentMs >= maxMs
+  }
+  while (!isDone()) {
     const [pauseMs, next] = [pausesMs[refusals], failed[answered.length % failed.length]]
     if (pauseMs === undefined || next === undefined) return { probes: burst }
     const probe = await probeAfter(pauseMs, next.id)
@@ -85,7 +93,7 @@ const isAnswered = ({ result }: Probe): boolean => result === 'answered'
 const isScattered = (burst: readonly Probe[]): boolean => {
   const first = burst.findIndex(({ response }) => mayBeLimit(response))
   const later = first < 0 ? [] : burst.slice(first)
-  return later.filter(isAnswered).length >= Math.max(answersInRow, later.length / 2)
+  return later.filter(isAnswered).length >= Math.max(answersToConfirm, later.length / 2)
 }
 
 /** A probe that the limit has stopped shows nothing, unless it was repeated. */
