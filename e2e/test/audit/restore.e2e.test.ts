@@ -1,7 +1,14 @@
-import { rm, stat, writeFile } from 'node:fs/promises'
+import { readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { startCluster } from '@restate-preflight/local-cluster'
-import { counterIn, snapshotSettings, startObjectStore } from '@restate-preflight/local-cluster/harness'
+import {
+  counterIn,
+  skippedFor,
+  snapshotSettings,
+  startObjectStore,
+  unshare,
+  whyNoOwnNetwork,
+} from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
 import { expect, it } from 'vitest'
 import { followAdvice } from '../../src/advice.ts'
@@ -48,6 +55,30 @@ it('reports snapshots that are ahead of a restored log, until partitions can sta
   await node.start({ env })
   await cluster.waitUntilServing({ settled: false })
   await counter.callAll(node, 30_000)
+})
+
+it('does not take the new snapshots of a busy partition for ahead of its log', async () => {
+  await using store = await startObjectStore()
+  await using cluster = await startCluster({ driver: 'processes', nodes: 1, env: snapshotSettings(store) })
+  await cluster.provision({ partitions: 4 })
+  await cluster.waitUntilServing({ settled: false })
+  await using counter = await counterIn(cluster)
+  const ending = new AbortController()
+  const calls = counter.callUntil(ending.signal, undefined, 20)
+  const takeSnapshots = async (): Promise<void> => {
+    while (!ending.signal.aborted) await cluster.restatectl(['snapshots', 'create'])
+  }
+  await cluster.restatectl(['snapshots', 'create'])
+  const snapshots = takeSnapshots()
+  const args = ['health/snapshots-taken', '--confirm', 'off']
+  try {
+    for (let run = 0; run < 10; run++)
+      expect(problems(await check(cluster.node('n1').address, { args }))).toEqual([])
+  } finally {
+    ending.abort()
+    await snapshots
+  }
+  expect(await calls).toBeGreaterThan(0)
 })
 
 it('does not miss a snapshot that a worker took before it stopped', async () => {
@@ -148,6 +179,32 @@ it('names the setting that brings back the data of a renamed node, and keeps fil
     expect((await stat(file)).mode & 0o777, line).toBe(0o600)
   }
 })
+
+// Skipped only without namespaces, which the output shows, and never with CI=true.
+it.skipIf(skippedFor(whyNoOwnNetwork()))(
+  'keeps secrets private in a file that is mounted, as in a container',
+  async () => {
+    const [outer, inner] = [fixture('outer-secrets'), fixture('inner-secrets')]
+    for (const file of [outer, inner]) await writeFile(file, '', { mode: 0o644 })
+    const snapshot = fixture('releases/b2f958f7/snapshot-healthy.json.gz')
+    const mount = [
+      'unshare',
+      '--mount',
+      'sh',
+      '-c',
+      'mount --bind "$0" "$1" && shift && exec "$@"',
+      outer,
+      inner,
+    ]
+    const { exitCode, stderr } = await preflight(
+      ['metadata', 'list', '--from', snapshot, '--no-redact', '-o', `json=${inner}`],
+      { within: ['env', ...unshare, ...mount] },
+    )
+    expect(exitCode, stderr).toBe(0)
+    expect(await readFile(outer, 'utf8')).toContain('nodes_config')
+    expect((await stat(outer)).mode & 0o777).toBe(0o600)
+  },
+)
 
 it('warns of a node that would not start, and advises no restart of a hung node under a ban', async () => {
   await using cluster = await startCluster({ driver: 'processes' })

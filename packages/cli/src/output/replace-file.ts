@@ -1,4 +1,4 @@
-import { mkdirSync, statSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { codeOf } from '@restate-preflight/core/host'
 import writeFileAtomic from 'write-file-atomic'
@@ -15,7 +15,9 @@ export const replaceFile = (file: string, content: string | Uint8Array, mode?: n
     writeFileAtomic.sync(file, Buffer.from(content), mode === undefined ? {} : { mode })
   } catch (error) {
     // If the folder is not writable, or the file is a mount point, the file can be written but not replaced.
-    if (existing === undefined || mode !== undefined || !isRefusal(error)) throw error
+    if (existing === undefined || !isRefusal(error)) throw error
+    // This fails for a file of another user, who could otherwise read the secrets.
+    if (mode !== undefined) chmodSync(file, mode)
     writeFileSync(file, content)
   }
 }
