@@ -28,12 +28,15 @@ describe.each([
   ['18532c08', 12, '--config plugin.yaml --from snapshot-healthy.json'],
   ['1407f362', 11, '--fail-on medium --config own.yaml --from snapshot-healthy.json'],
   ['fc05c720', 13, '--fail-on medium --config own.yaml --from snapshot-failing.json'],
+  ['b2f958f7', 13, '--fail-on low --from snapshot-edited.json'],
 ])('the command lines of %s', (commit, count, failing) => {
   const files = release(commit)
-  // Under their own names, each run would find them.
-  renameSync(files.path('restate-preflight.config.yaml'), files.path('own.yaml'))
-  if (existsSync(files.path('waivers.yaml')))
-    renameSync(files.path('waivers.yaml'), files.path('accepted.yaml'))
+  // Under their own names, each run would find them. The lines of a release with `.config` rely on that.
+  if (!existsSync(files.path('.config'))) {
+    renameSync(files.path('restate-preflight.config.yaml'), files.path('own.yaml'))
+    if (existsSync(files.path('waivers.yaml')))
+      renameSync(files.path('waivers.yaml'), files.path('accepted.yaml'))
+  }
   const run = (line: string) =>
     preflight(line.split(' '), {
       cwd: files.path('.'),

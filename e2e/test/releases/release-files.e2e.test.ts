@@ -24,9 +24,10 @@ it.each([
   ['18532c08', '9d2625426fffa820'],
   ['1407f362', '7f1979aaf54536e6'],
   ['fc05c720', '4e6be2bd862f17ad'],
+  ['b2f958f7', 'd168c80554b914c0'],
 ])('the files of %s are unchanged', (commit, digest) => {
   const hash = createHash('sha256')
-  for (const name of globSync('**/*.*', { cwd: fixture(`releases/${commit}`) }).toSorted())
+  for (const name of globSync(['**/*.*', '.config/*'], { cwd: fixture(`releases/${commit}`) }).toSorted())
     hash.update(readFileSync(fixture(`releases/${commit}/${name}`)))
   expect(hash.digest('hex').slice(0, 16)).toBe(digest)
 })
@@ -36,7 +37,7 @@ describe('the table of results', () => {
     const codes = results.map(({ cluster, run, earlier }) => [cluster, run, earlier])
     const digest = createHash('sha256').update(JSON.stringify(codes)).digest('hex').slice(0, 16)
     expect(digest, 'Update it only for new lines or a new release').toMatchInlineSnapshot(
-      `"e4a8a4933b155f24"`,
+      `"ea746f4d173152ca"`,
     )
   })
 

@@ -46,6 +46,7 @@ describe('the installed package keeps what earlier releases offered:', () => {
     release('18532c08'),
     release('1407f362'),
     release('fc05c720'),
+    release('b2f958f7'),
   ]
     .map((one) => one.json<Surface>('surface.json'))
     .reduce((a, b) => ({
