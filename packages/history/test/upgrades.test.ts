@@ -4,8 +4,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { facts, valueOf } from '@restate-preflight/core'
-import { collectedAt, instantOf, ofCluster, withFacts } from '@restate-preflight/core/host'
-import { expect, it } from 'vitest'
+import {
+  collectedAt,
+  instantOf,
+  ofCluster,
+  withEarlierSnapshot,
+  withFacts,
+} from '@restate-preflight/core/host'
+import { assert, expect, it } from 'vitest'
 import { historyReport, openHistory } from '../src/index.ts'
 import { runAt } from './runs.ts'
 
@@ -41,3 +47,17 @@ it.each(readdirSync(releases).filter((name) => existsSync(frozen(name))))(
     }
   },
 )
+
+it('hands the last good value in the history of 0.1.6 on to the next run', async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'preflight-upgrade-'))
+  const file = join(folder.path, 'history.db')
+  writeFileSync(file, gunzipSync(readFileSync(frozen('b2f958f7'))))
+  await using history = await openHistory(file, { now: () => Date.UTC(2100) })
+  const [cluster] = await history.clusters()
+  const latest = await history.latest(cluster?.id ?? -1)
+  assert(latest !== null)
+  const [edit] = valueOf(withEarlierSnapshot(latest, latest), facts.earlierSnapshot)?.edits ?? []
+  expect(edit).toMatchObject({ key: 'partition_table', version: 2, good: { value: { version: 1 } } })
+  // The border between the first two partitions, as in partition_table.v1.json.
+  expect(JSON.stringify(edit?.good)).toContain('4611686018427387903')
+})
