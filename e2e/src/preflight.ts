@@ -117,6 +117,8 @@ export const preflight = async (
     readonly input?: string
     readonly signal?: AbortSignal
     readonly timeoutMs?: number
+    /** The path of another installation of the command. */
+    readonly program?: string | undefined
     /** A command that runs it, with the arguments that come before it. */
     readonly within?: readonly [string, ...string[]]
     /** Called with each piece of what it says on stderr, as it is said. */
@@ -124,7 +126,7 @@ export const preflight = async (
   } = {},
 ): Promise<Outcome> => {
   const installation = inject('installation')
-  const [command, ...before] = [...(options.within ?? []), binary()]
+  const [command, ...before] = [...(options.within ?? []), options.program ?? binary()]
   const running = execa(command ?? binary(), [...before, ...args], {
     cwd: options.cwd ?? installation,
     reject: false,
