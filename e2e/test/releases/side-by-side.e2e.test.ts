@@ -54,6 +54,7 @@ const expectPass = async (shop: Shop, row: Row): Promise<void> => {
   if (before === 0) expect(broken).toEqual([])
 }
 
+// Skipped only without EARLIER_PACKAGE, which the output shows, and never with CI=true.
 describe.skipIf(isSkipped)('this build, next to an earlier release', () => {
   const lasting = new AsyncDisposableStack()
   let batchShop: BatchShop
