@@ -75,7 +75,9 @@ it('reports snapshots that fail until they are repaired, and refuses to deploy o
 
   store.denyWrites()
   await callAll()
-  await expect.poll(() => uploads('failed_total'), eventually).not.toEqual([])
+  // The manual promises a finding from the third failure on a node. Fewer can be a hiccup of the object store.
+  const mostFailures = async () => Math.max(...(await uploads('failed_total')).map(Number))
+  await expect.poll(mostFailures, eventually).toBeGreaterThanOrEqual(3)
   expect(await ofSnapshots()).toEqual([expect.stringContaining('health/snapshots-recent overdue')])
   await expect.poll(watching.alerts, eventually).toContain('opened medium')
   store.resume()
