@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import type { Settings } from '@restate-preflight/config'
-import type { Snapshot } from '@restate-preflight/core'
+import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import {
   comparedWith,
   type RunInput,
@@ -83,6 +83,8 @@ export const checkCluster = async (input: CheckClusterInput): Promise<RunResult>
       snapshot: recording,
       policy,
     })
+  else if (recorder !== undefined && lacksEarlierRun(result, prepared))
+    report = { ...report, firstRecordedRun: true }
   report = withCustomNotes(withSkippedRequired(report, prepared, settings), prepared, settings)
   if (recorder === undefined || !shouldRecord()) return { report, recording }
 
@@ -91,3 +93,9 @@ export const checkCluster = async (input: CheckClusterInput): Promise<RunResult>
   if (recordError !== null) report = withUnrecordedRun(report, recordError, policy)
   return { report, recording }
 }
+
+/** A cluster that does not answer may only not have been recognized in the history. */
+const lacksEarlierRun = ({ report, recording }: RunResult, { plan }: Prepared): boolean =>
+  report.cluster.lifecycle.state !== 'no-contact' &&
+  valueOf(recording, facts.earlierSnapshot) === undefined &&
+  plan.planned.some(({ check }) => check.phase === 'compared')

@@ -80,6 +80,8 @@ export interface Report {
   }
   /** Missing unless the run should have used the history, and could not. */
   readonly history?: HistoryFailure
+  /** Set if checks that compare runs were selected, but the history has no earlier run of the cluster. */
+  readonly firstRecordedRun?: true
   /** What has changed since the last audit. Missing unless both audits were recorded. */
   readonly changes?: {
     /** The end of the last audit. */
