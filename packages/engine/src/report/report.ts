@@ -78,6 +78,8 @@ export interface Report {
     /** Lines of YAML with which this would stop the gate. Empty if it already does. */
     readonly configuration: readonly string[]
   }
+  /** IDs of the other checks that the configuration requires, and that have no result. Checks that were left out on purpose are not listed. Missing if there are none. */
+  readonly requiredWithoutResult?: readonly string[]
   /** Missing unless the run should have used the history, and could not. */
   readonly history?: HistoryFailure
   /** Set if checks that compare runs were selected, but the history has no earlier run of the cluster. */
@@ -107,8 +109,15 @@ export interface Report {
 export interface CustomChecksReport extends CustomNotes {
   /** The number of custom checks that have a result. */
   readonly ran: number
-  /** The notes without the checks that are only meant to warn, or are in `skippedRequired`. Missing if there are no such checks. */
+  /** The notes without the checks that are only meant to warn, were left out on purpose, or are in `skippedRequired`. Missing if there are no such checks. */
   readonly brief?: CustomNotes
+  /** Missing unless custom checks about services stop `pre-deploy`, and with it the release that would fix their findings. */
+  readonly blockedFix?: {
+    /** Their IDs. */
+    readonly checks: readonly string[]
+    /** How to let that release through, in a sentence. */
+    readonly advice: string
+  }
 }
 
 /** What a reader should know about custom checks. */
