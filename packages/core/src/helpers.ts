@@ -57,6 +57,7 @@ export { hasAbility, isBefore, minorOf, releasesOfMinor, versionsWith } from './
 export type { Ability } from './versions/release.ts'
 export { releases } from './versions/releases.ts'
 export { rejectedDeployments } from './versions/service-protocol.ts'
+export { isLeaving } from './what-if/kept-out.ts'
 export { remediesFor, segmentAfter, unfreezeElections } from './what-if/index.ts'
 export { listNodes } from './words/node-names.ts'
 export {

@@ -7,7 +7,10 @@ export { commandLines } from './advice/command-lines.ts'
 export { changeEach, listCalls } from './calls/call-commands.ts'
 export { type Move, moveOf, withoutOtherCaveats } from './calls/moves.ts'
 export { commandText, redirectionText } from './advice/command.ts'
-export { cautionFor, withoutDanger } from './advice/dangerous-steps.ts'
+export { findEffect, isWrite } from './advice/command-effects.ts'
+export { cautionFor } from './advice/dangerous-steps.ts'
+export { findDownNodes, keepSafeSteps } from './advice/safe-steps.ts'
+export { findHoldings, isDrained, nodesetOf } from './cluster/holdings.ts'
 export {
   distinctSteps,
   maxPodsInAdvice,

@@ -75,7 +75,7 @@ export const onSameCluster = <Report extends object>(
   const place = snapshot?.kubernetes ?? run?.kubernetes
   const { usesKubernetes, namespace = null, kubeContext: context = null } = settings
   const { ca, cert, key } = settings.tls
-  const serving = servingAddress(report)
+  const serving = findStayingAddress(report, snapshot) ?? servingAddress(report)
   const address =
     serving === undefined ? (run?.addresses ?? settings.addresses) : [settings.addressMap[serving] ?? serving]
   let variables: readonly string[] | undefined
@@ -202,6 +202,8 @@ const flagsFor = ({ program, args }: Command, to: Destination): readonly string[
 
 /** The parts of a report about the cluster. Not every report has them. */
 interface Clustered {
+  readonly step?: string
+  readonly nodes?: readonly { readonly id?: string }[]
   readonly run?: {
     readonly addresses?: readonly string[]
     readonly adminUrl?: string
@@ -232,6 +234,18 @@ const servingAddress = ({ cluster, findings = [] }: Clustered): string | undefin
     .filter(({ state, error }) => state === 'serving' && error == null)
     .toSorted((a, b) => findingsOf(a.id) - findingsOf(b.id))
   return first?.address
+}
+
+/** The last command of a removal runs after its nodes have stopped. */
+const findStayingAddress = (
+  { step, nodes = [] }: Clustered,
+  snapshot: Snapshot | undefined,
+): string | undefined => {
+  if (step !== 'remove' || snapshot === undefined) return undefined
+  const staying = snapshot.nodes.filter(
+    ({ key, registered }) => registered && !nodes.some(({ id }) => id === key),
+  )
+  return answeringAddress({}, { ...snapshot, nodes: staying })
 }
 
 /** restatectl tries each address that it gets, but `kubectl exec` needs one pod. */

@@ -1,9 +1,10 @@
 /**
- * The one rule for advice that can destroy data or prevent a repair.
+ * The rule for advice that can destroy data or prevent a repair.
  * @packageDocumentation
  */
 
-import { type ActionDraft, type ActionText, commandOf, draftOf } from './action.ts'
+import { type ActionDraft, type ActionText, draftOf } from './action.ts'
+import { listRestatectlArguments } from './command-effects.ts'
 import { splitPartitions } from '../cluster/split-logs.ts'
 import { preflight } from './command.ts'
 import { derived } from '../facts/derived.ts'
@@ -13,11 +14,10 @@ import { rejoiningSeconds } from '../lifecycle/transitions.ts'
 import { nodeNames } from '../words/node-names.ts'
 import { type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
 import { agree, list } from '../words/words.ts'
-import { findSnapshotsAhead } from '../cluster/snapshots-ahead.ts'
 
 /** Why dangerous steps are withheld. */
 export interface Caution {
-  readonly kind: 'replicas-disagree' | 'logs-split' | 'not-steady' | 'not-confirmed' | 'snapshots-ahead'
+  readonly kind: 'replicas-disagree' | 'logs-split' | 'not-steady' | 'not-confirmed'
   /** A clause, such as `n2 (N2) has just started`. */
   readonly because: string
   /** The step that replaces them. */
@@ -30,12 +30,9 @@ export interface Basis {
   readonly confirmation: Confirmation
 }
 
-/**
- * Why dangerous steps must not be given; null if they may. It depends on the snapshot and not on other findings, so that it also holds if
- * their checks are skipped or waived. Leave out `basis` for steps that follow from one read for certain.
- */
+/** Why dangerous steps must not be given; null if they may. Leave out `basis` for steps that follow from one read for certain. */
 export const cautionFor = (snapshot: Snapshot, basis?: Basis): Caution | null =>
-  cautionIn(snapshot) ?? (basis === undefined ? null : unconfirmed(basis)) ?? snapshotsAhead(snapshot)
+  cautionIn(snapshot) ?? (basis === undefined ? null : unconfirmed(basis))
 
 /** The steps without the dangerous ones. What to do instead takes the place of the first of them. */
 export const withoutDanger = (
@@ -43,11 +40,10 @@ export const withoutDanger = (
   caution: Caution | null,
 ): readonly ActionText[] => {
   if (caution === null) return steps
-  const isWithheld = (step: ActionText): boolean => {
-    const isDangerous = draftOf(step).dangerous === true
-    if (caution.kind === 'snapshots-ahead') return isDangerous && takesSnapshots(step)
-    return isDangerous || (caution.kind === 'logs-split' && takesSnapshots(step))
-  }
+  // A snapshot is harmless unless it is taken of the wrong data: replicas start from it, and Restate trims the log after it.
+  const isWithheld = (step: ActionText): boolean =>
+    draftOf(step).dangerous === true ||
+    (caution.kind === 'logs-split' && listRestatectlArguments(step).includes('snapshots'))
   const first = steps.findIndex(isWithheld)
   return steps.flatMap((step, index) => (index === first ? caution.instead : isWithheld(step) ? [] : step))
 }
@@ -93,26 +89,6 @@ const replicasDisagree = (snapshot: Snapshot): Caution | null => {
   }
 }
 
-/** Restate discards a new snapshot while the repository has a later one, so trimming the log would lose its records. */
-const snapshotsAhead = (snapshot: Snapshot): Caution | null => {
-  const views = [...valuesOf(snapshot, facts.clusterState).values()]
-  const logFacts = {
-    table: valueOf(snapshot, facts.partitionTable),
-    logs: valueOf(snapshot, facts.logs),
-    tails: valueOf(snapshot, facts.logletTails),
-  }
-  if (views.every((view) => findSnapshotsAhead(view, logFacts).size === 0)) return null
-  const because = 'the latest snapshots are ahead of their logs'
-  return {
-    kind: 'snapshots-ahead',
-    because,
-    instead: {
-      text: `Do not trim logs yet, because ${because}. Solve that first:`,
-      command: preflight('explain', 'health/snapshots-taken'),
-    },
-  }
-}
-
 const notSteady = (snapshot: Snapshot): Caution | null => {
   const young = [...valuesOf(snapshot, facts.ident)]
     .filter(([, { ageSeconds }]) => ageSeconds < rejoiningSeconds)
@@ -142,10 +118,4 @@ const unconfirmed = ({ check, confirmation }: Basis): Caution | null => {
       command: preflight('check', check, '--confirm', 'all'),
     },
   }
-}
-
-/** A snapshot is harmless unless it is taken of the wrong data: replicas start from it, and Restate trims the log after it. */
-const takesSnapshots = (step: ActionText): boolean => {
-  const command = commandOf(draftOf(step))
-  return typeof command === 'object' && command.args[0] === 'snapshots' && command.args[1] === 'create'
 }

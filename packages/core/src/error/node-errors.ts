@@ -1,4 +1,4 @@
-import { preflight, restatectl } from '../advice/command.ts'
+import { preflight } from '../advice/command.ts'
 import type { ErrorDefinition } from './error-definition.ts'
 
 /** The errors of a request to a node: network, gRPC, and the services of Restate. */
@@ -190,12 +190,7 @@ export const nodeErrors = {
     title: 'not a member of the metadata store',
     kind: 'error-reply',
     meaning: 'The node runs a metadata server on standby. It is not a member of the metadata store.',
-    fix: [
-      {
-        text: 'No action needed. To make the node a member, use its ID for <NODE>, and run',
-        command: restatectl('metadata-server', 'add-node', '<NODE>'),
-      },
-    ],
+    fix: ['No action is needed.'],
   },
   RP4008: {
     title: 'metadata server stopped',

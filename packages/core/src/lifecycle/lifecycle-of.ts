@@ -1,5 +1,5 @@
 import { draftOf, toAction } from '../advice/action.ts'
-import { cautionFor, withoutDanger } from '../advice/dangerous-steps.ts'
+import { keepSafeSteps } from '../advice/safe-steps.ts'
 import { pollingCalls } from '../calls/judge/polling.ts'
 import { derived } from '../facts/derived.ts'
 import { handlerDoubts } from '../outages/handlers.ts'
@@ -19,7 +19,7 @@ export const lifecycleOf: (snapshot: Snapshot) => Lifecycle = derived((snapshot:
   for (const { state, judge, nextSteps } of clusterStateTable) {
     const judgement = judge(view, nodes)
     if (judgement === null) continue
-    const steps = withoutDanger(nextSteps(view, nodes), cautionFor(snapshot))
+    const steps = keepSafeSteps(nextSteps(view, nodes), snapshot)
       .map(draftOf)
       .map((step) => ({
         action: toAction(step),

@@ -8,8 +8,9 @@ import type { ClusterParts } from './parts-of.ts'
 
 const maxListed = 10
 
-/** Draining is the first step to remove a node. */
-export const isLeaving = ({ workerState }: RegisteredNode): boolean => workerState === 'draining'
+/** Whether a node is being drained, which is the first step to remove it. A node that lost the worker role keeps its worker state. */
+export const isLeaving = ({ roles, workerState }: RegisteredNode): boolean =>
+  roles.includes('worker') && workerState === 'draining'
 
 /** For each state that keeps log servers out of new segments, the step that undoes it. A new server leaves `provisioning` on its own. */
 export const admitLogServers = (nodes: readonly RegisteredNode[], nameOf: NameOf): readonly Action[] => {
@@ -17,17 +18,17 @@ export const admitLogServers = (nodes: readonly RegisteredNode[], nameOf: NameOf
   return [...Map.groupBy(servers, ({ storageState }) => storageState)].flatMap(([state, own]) => {
     const ids = own.map(({ id }) => nodeKey(id))
     const cause = `${list(ids.map(nameOf))} ${agree(ids.length, 'has', 'have')} the storage state ${state}.`
-    const undo = ['nodes', 'set-storage-state', '--node', ids.join(), '--storage-state', 'read-write']
+    const undo = ['--node', ids.join(), '--storage-state', 'read-write']
     const them = agree(ids.length, 'it', 'them')
     if (state === 'read-only')
       return toAction({
         text: `${cause} Let ${them} store new log segments again:`,
-        command: restatectl(...undo),
+        command: restatectl('nodes', 'set-storage-state', ...undo),
       })
     if (state === 'disabled' || state === 'gone')
       return toAction({
         text: `${cause} If no data was deleted from ${them}, let ${them} store logs again:`,
-        command: restatectl(...undo, '--force'),
+        command: restatectl('nodes', 'set-storage-state', ...undo, '--force'),
         dangerous: true,
       })
     return state === 'data-loss'

@@ -54,11 +54,9 @@ const addMembers = ({ configuration }: ClusterParts): readonly Action[] => {
   const missing = Math.max(1, 3 - servers.filter(isMember).length)
   if (others.length < missing)
     return [
-      { text: 'Run at least three nodes with the role `metadata-server`.' },
-      toAction({
-        text: 'If a new one does not become a member of the metadata store by itself, add it. For <NODE>, use its ID:',
-        command: restatectl('metadata-server', 'add-node', '<NODE>'),
-      }),
+      {
+        text: 'Run at least three nodes with the role `metadata-server`. Then run this command again to get the next step.',
+      },
     ]
   const added = others.slice(0, missing).map(({ id }) => nodeKey(id))
   return [

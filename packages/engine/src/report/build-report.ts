@@ -1,4 +1,5 @@
 import {
+  type Action,
   brokenConnections,
   compareText,
   componentsOf,
@@ -57,7 +58,7 @@ import {
 } from './report.ts'
 import { withClues } from './unusual/with-clues.ts'
 import { withGrades } from './plugin-grades.ts'
-import { insteadOfRestart, type RestartBan, withRestartWarning } from './restart-ban.ts'
+import { askForFullCheck, insteadOfRestart, type RestartBan, withRestartWarning } from './restart-ban.ts'
 import { withPods } from './pods.ts'
 
 /** The input of a report. */
@@ -113,7 +114,7 @@ export const buildReport = (input: ReportInput): Report => {
   const { graded, ban } = findingsOf(judged, snapshot, waivers, (found) =>
     withClues(found, { snapshot, reads, lifecycle }),
   )
-  const advise = adviceIn(snapshot, lifecycle, ban)
+  const advise = adviceIn(snapshot, lifecycle, ban, listFirstSteps(input))
   const ofNodes = new Set(judged.flatMap(({ check }) => (check.per === 'node' ? check.id : [])))
   const findings = graded
     .map(({ finding }) => (ofNodes.has(finding.check) ? withPods(finding, pods) : finding))
@@ -250,7 +251,8 @@ const clusterReport = (input: ReportInput, examined: Examinations, advise: Advis
   const reported = configuration?.nodes.map(({ binaryVersion }) => binaryVersion) ?? [null]
   const versions = reported.flatMap((version) => version ?? valueOf(snapshot, facts.adminApi)?.version ?? [])
   const services = servicesReportOf(snapshot)
-  const { state, because, waitsFor, nextSteps, settling, transitions } = lifecycle
+  const { state, because, waitsFor, settling, transitions } = lifecycle
+  const nextSteps = [...listFirstSteps(input), ...lifecycle.nextSteps]
   const details = nodeDetails(snapshot)
   const stuck = stuckPartitions(snapshot)
   const cluster = {
@@ -289,6 +291,12 @@ const clusterReport = (input: ReportInput, examined: Examinations, advise: Advis
   return { ...cluster, impact: impactOf(input, cluster, outages, examined), outages }
 }
 
+/** The usual steps for a registered node that does not serve include its restart. */
+const listFirstSteps = ({ snapshot, lifecycle, checks }: ReportInput): readonly Action[] =>
+  snapshot.nodes.some(({ key, registered }) => registered && lifecycle.nodes.get(key)?.state !== 'serving')
+    ? askForFullCheck(checks)
+    : []
+
 const toleranceIn = (snapshot: Snapshot, lifecycle: Lifecycle): Tolerance | null => {
   const parts = partsOf(snapshot, lifecycle)
   if ('unread' in parts) return null
@@ -323,6 +331,7 @@ export const adviceIn = (
   snapshot: Pick<Snapshot, 'nodes'>,
   lifecycle: Pick<Lifecycle, 'state' | 'nodes'>,
   ban: RestartBan | null = null,
+  beforeRestarts: readonly Action[] = [],
 ): ((error: ErrorRecord) => ErrorRecord) => {
   const keys = new Map(
     snapshot.nodes.flatMap(({ key, address }) => [[address, key] as const, [key, key] as const]),
@@ -336,6 +345,10 @@ export const adviceIn = (
     // The usual steps for a node that fails include its restart.
     if (ban !== null && !ban.mayPass && node !== undefined)
       return { ...error, actions: [insteadOfRestart(ban)] }
-    return { ...error, actions: actionsFor(error, { cluster: lifecycle.state, node, allAnswer }) }
+    const actions = actionsFor(error, { cluster: lifecycle.state, node, allAnswer })
+    return {
+      ...error,
+      actions: (node ?? 'serving') === 'serving' ? actions : [...beforeRestarts, ...actions],
+    }
   }
 }

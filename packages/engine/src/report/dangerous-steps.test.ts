@@ -1,11 +1,10 @@
 import { defineCheck, facts, restatectl } from '@restate-preflight/core'
 import {
   actionText,
-  cautionFor,
   type ConfirmMode,
+  keepSafeSteps,
   lifecycleOf,
   toAction,
-  withoutDanger,
 } from '@restate-preflight/core/host'
 import { type ClusterBuilder, clusterBuilder, withLocalLogs } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
@@ -103,38 +102,12 @@ it.each([{}, { command: 'rm -r data' }, { command: restatectl('logs', 'trim') }]
   'withholds a copy of a dangerous step with %j',
   (more) => {
     const step = toAction({ text: 'Delete it:', dangerous: true, ...more })
-    const caution = cautionFor(clusterBuilder().build(), {
-      check: 'test/custom',
-      confirmation: 'unconfirmed',
-    })
-    expect(withoutDanger([{ ...step }, structuredClone(step)], caution)).toEqual([caution?.instead])
+    const finding = { check: 'test/custom', confirmation: 'unconfirmed' } as const
+    expect(
+      keepSafeSteps([{ ...step }, structuredClone(step)], clusterBuilder().build(), { finding }),
+    ).toMatchObject([{ text: expect.stringContaining('is not confirmed') as unknown }])
   },
 )
-
-it('withholds only the trimming of logs while snapshots are ahead of them', () => {
-  const cluster = clusterBuilder().change(
-    facts.clusterState,
-    (view) => ({
-      ...view,
-      nodes: view.nodes.map((node) =>
-        node.state === 'alive'
-          ? { ...node, partitions: node.partitions.map((one) => ({ ...one, archivedLsn: '9000' })) }
-          : node,
-      ),
-    }),
-    'N1',
-  )
-  const steps = [
-    { text: 'Keep it.', dangerous: true },
-    { text: 'Save it:', command: restatectl('snapshots', 'create') },
-    { text: 'Trim it:', command: restatectl('snapshots', 'create', '--trim-log'), dangerous: true },
-  ]
-  expect(withoutDanger(steps, cautionFor(cluster.build()))).toMatchObject([
-    steps[0],
-    steps[1],
-    { text: expect.stringContaining('Do not trim logs yet') as unknown },
-  ])
-})
 
 it.each([
   ['pp_epoch_0', 'partitions leadership unfreeze 0', false],

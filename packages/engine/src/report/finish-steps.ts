@@ -1,14 +1,13 @@
 import type { Action, ActionText, Finding, Snapshot } from '@restate-preflight/core'
 import {
-  cautionFor,
   commandOf,
+  findEffect,
+  keepSafeSteps,
   podsIn,
   type ServerStep,
   stepsInPods,
   toAction,
-  withoutDanger,
 } from '@restate-preflight/core/host'
-import { parseEpochKey } from '@restate-preflight/core/model'
 import { insteadOfRestart, type RestartBan } from './restart-ban.ts'
 import { withSafeRestarts } from './safe-restarts.ts'
 
@@ -23,6 +22,7 @@ export const finishSteps = (
   all: readonly UnfinishedFinding[],
   snapshot: Snapshot,
   ban: RestartBan | null,
+  beforeRestarts: readonly Action[],
 ): ReadonlyMap<Finding, readonly Action[]> => {
   const pods = podsIn(snapshot)
   const repairedBy = new Map<string, string>()
@@ -30,10 +30,10 @@ export const finishSteps = (
   const checkOf = new Map<string | null, string>(all.map(({ finding }) => [finding.id, finding.check]))
   const rank = ({ finding }: UnfinishedFinding): number => Number(finding.waiver !== null)
   for (const { finding, steps } of all.toSorted((a, b) => rank(a) - rank(b))) {
-    const cautious = withoutDangerousSteps(steps, finding, snapshot)
+    const cautious = filterSteps(steps, finding, snapshot)
     const safe =
       ban === null ? withSafeRestarts(cautious, snapshot, finding.targets) : untilFirstRisk(cautious, ban)
-    const kept: ServerStep[] = []
+    const kept = safe.some(stopsNode) ? beforeRestarts.map(plainStep) : []
     for (const step of safe) {
       // The repair of a cause changes what its consequences need.
       const other = step.writes && (checkOf.get(finding.causedBy) ?? repairedBy.get(step.writes))
@@ -49,13 +49,13 @@ export const finishSteps = (
   return finished
 }
 
-const withoutDangerousSteps = (
+const filterSteps = (
   steps: readonly ServerStep[],
   finding: Finding,
   snapshot: Snapshot,
 ): readonly ServerStep[] => {
   const byAction = new Map<ActionText, ServerStep>(steps.map((step) => [step.action, step]))
-  const allowed = withoutDanger([...byAction.keys()], cautionFor(snapshot, finding))
+  const allowed = keepSafeSteps([...byAction.keys()], snapshot, { finding })
   return allowed.map((action) => byAction.get(action) ?? plainStep(action))
 }
 
@@ -68,15 +68,9 @@ const untilFirstRisk = (steps: readonly ServerStep[], ban: RestartBan): readonly
 const stopsNode = ({ tasks = [] }: ServerStep): boolean =>
   tasks.some((task) => task === 'restart' || task === 'configure' || task === 'stop')
 
-/** The usual commands for logs and partitions fail on a damaged value, or build on it and so prevent its repair. */
 const changesKey = ({ action }: ServerStep, keys: readonly string[]): boolean => {
-  const command = commandOf(action)
-  if (typeof command !== 'object' || command.program !== 'restatectl') return false
-  const [group, name = '', verb] = command.args
-  if (group === 'partitions' && ['leadership', 'placement'].includes(name))
-    return verb !== 'show' && keys.some((key) => parseEpochKey(key) !== null)
-  const changesLogs = group === 'logs' && ['reconfigure', 'seal', 'trim'].includes(name)
-  return (changesLogs || command.args.includes('--trim-log')) && keys.includes('bifrost_config')
+  const start = findEffect(action)?.buildsOn
+  return start !== undefined && keys.some((key) => key.startsWith(start))
 }
 
 const plainStep = (step: ActionText): ServerStep => ({ action: toAction(step), tasks: [], nodes: undefined })

@@ -1,6 +1,6 @@
 import { type Action, type Finding, type Message, preflight } from '@restate-preflight/core'
 import { toAction } from '@restate-preflight/core/host'
-import type { PlannedCheck } from '../select/plan.ts'
+import { leftOutTexts, type PlannedCheck } from '../select/plan.ts'
 import type { JudgedCheck } from './judged-check.ts'
 import type { ClusterReport } from './report.ts'
 import type { Examinations } from './scope/scope.ts'
@@ -18,10 +18,23 @@ export interface RestartBan {
 }
 
 /** The checks that can find a reason to keep all nodes running. */
-export const guardsAmong = (planned: readonly PlannedCheck[]): readonly PlannedCheck[] =>
+export const guardsAmong = <One extends Pick<PlannedCheck, 'check'>>(
+  planned: readonly One[],
+): readonly One[] =>
   planned.filter(({ check }) =>
     Object.values<Message>(check.messages).some(({ keepNodesRunning }) => keepNodesRunning),
   )
+
+/** The step before any restart if the selection has left out such a check; otherwise none. */
+export const askForFullCheck = (judged: readonly JudgedCheck[]): readonly Action[] => {
+  const reasons: readonly string[] = [leftOutTexts.skipped, leftOutTexts['not-selected']]
+  const judgements = guardsAmong(judged).flatMap((guard) => guard.judgements)
+  if (!judgements.some(({ outcome }) => outcome.kind === 'skipped' && reasons.includes(outcome.reason)))
+    return []
+  const text =
+    'This run has left out checks that can forbid restarts. Before you restart a node, run all checks:'
+  return [toAction({ text, command: preflight('check') })]
+}
 
 /** The ban among sorted findings; null if nodes may restart. A waiver lets a run pass, but does not make a restart safe, so it lifts no ban. */
 export const findRestartBan = (

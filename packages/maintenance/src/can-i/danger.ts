@@ -55,7 +55,7 @@ const dangerIn = (checks: readonly JudgedCheck[], snapshot: Snapshot): Judged | 
   const { summary, actions, targets } = ban.finding
   const consequences = ban.checks.map((check) => `check:${check}`)
   const caution = cautionFor(snapshot, ban.finding)
-  if (caution !== null && caution.kind !== 'snapshots-ahead')
+  if (caution !== null)
     return {
       ...noDetails,
       answer: 'not-now',

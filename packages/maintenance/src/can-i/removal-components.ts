@@ -7,7 +7,7 @@ import {
   majority,
 } from '@restate-preflight/core'
 import type { Log } from '@restate-preflight/core/model'
-import { nodesetOf } from '@restate-preflight/engine/parts'
+import { nodesetOf } from '@restate-preflight/core/host'
 
 /**
  * What must work during a removal. Its steps move partitions and logs. For that, the other metadata servers and log servers need a quorum, even

@@ -21,6 +21,7 @@ describe('can-i remove', () => {
       ['metadata', 1],
     ])
     expect(nextSteps.map(({ command }) => command)).toEqual([
+      'restatectl snapshots create',
       'restatectl nodes set-worker-state --nodes N4 --worker-state draining',
       'restatectl nodes set-storage-state --nodes N4 --storage-state read-only',
       'restatectl logs reconfigure --log-id 0-3',
@@ -28,6 +29,20 @@ describe('can-i remove', () => {
       'restate-preflight wait --for consistency/replicas-settled',
       'restatectl snapshots create --trim-log',
       'restate-preflight can-i remove N4 --wait 1m',
+    ])
+  })
+
+  it('names the nodes that must be running', () => {
+    expect(remove(clusterBuilder(), [3]).nextSteps[1]?.text).toMatch(
+      /^n1 \(N1\) and n2 \(N2\) must be running/,
+    )
+  })
+
+  it('only takes snapshots while the leaders have not looked into their repository', () => {
+    const builder = clusterBuilder().set(facts.settings, { 'worker.snapshots.destination': 's3://a/b' }, 'N1')
+    expect(remove(builder, [3]).nextSteps.map(({ command }) => command)).toEqual([
+      'restatectl snapshots create',
+      'restate-preflight can-i remove N3',
     ])
   })
 
@@ -121,6 +136,13 @@ describe('can-i remove', () => {
     expect(nextSteps).toEqual([
       { text: 'Bring n3 (N3) back, then ask again:', command: 'restate-preflight can-i remove n1 --wait 5m' },
     ])
+  })
+
+  it('gives new segments the configured replication if the logs still have another one', () => {
+    const { nextSteps } = remove(withLogCopies(clusterBuilder(), 1), [3])
+    expect(nextSteps.map(({ command }) => command)).toContain(
+      "restatectl logs reconfigure --log-id 0-3 --replication '{node: 1}'",
+    )
   })
 
   it('does not need a log server that is down if it leaves itself, or if the other node stores no logs', () => {
@@ -222,7 +244,7 @@ describe('can-i remove', () => {
       ],
     }))
 
-  it('deletes the volume claim of the removed pod last, and no other', () => {
+  const inPods = (builder: ClusterBuilder, ...nodes: readonly string[]) => {
     const usual = {
       status: 'Running',
       message: null,
@@ -231,10 +253,33 @@ describe('can-i remove', () => {
       kubeNode: null,
       zone: null,
     }
-    const pods = ['N2', 'N1', 'N3', 'N4'].map((node, index) => ({ ...usual, node, name: `restate-${index}` }))
-    expect(remove(drained().set(facts.pods, { pods, error: null }), [4]).nextSteps).toMatchObject([
-      { command: 'restatectl nodes remove --nodes N4' },
-      { command: 'kubectl delete pvc storage-restate-3' },
+    const pods = nodes.map((node, index) => ({ ...usual, node, name: `restate-${index + 7}` }))
+    return builder.set(facts.pods, { pods, error: null })
+  }
+
+  it('lowers the replicas for the last pod, and then deletes only its volume claim', () => {
+    expect(remove(inPods(drained(), 'N2', 'N1', 'N3', 'N4'), [4])).toMatchObject({
+      notes: [],
+      nextSteps: [
+        {
+          text: expect.stringContaining('Lower the replicas'),
+          command: 'restatectl nodes remove --nodes N4',
+        },
+        { command: 'kubectl delete pvc storage-restate-10' },
+      ],
+    })
+  })
+
+  it('replaces any other pod, and says so from the first answer on', () => {
+    const [first, last] = [clusterBuilder({ nodes: 4 }), drained()].map((builder) =>
+      remove(inPods(builder, 'N2', 'N1', 'N4', 'N3'), [4]),
+    )
+    expect(first?.notes[0]).toContain('can only replace restate-9: fewer replicas would stop restate-10')
+    expect(JSON.stringify(last)).not.toContain('Lower the replicas')
+    expect(last?.nextSteps.map(({ command }) => command)).toEqual([
+      'restatectl nodes remove --nodes N4',
+      'kubectl delete pvc storage-restate-9 --wait=false',
+      'kubectl delete pod restate-9',
     ])
   })
 

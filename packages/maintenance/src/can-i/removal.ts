@@ -11,25 +11,27 @@ import {
   restatectl,
   without,
 } from '@restate-preflight/core'
-import { kubectl } from '@restate-preflight/core/helpers'
+import { isLeaving } from '@restate-preflight/core/helpers'
 import {
+  admitLogServers,
   canPlaceReplicas,
-  cautionFor,
   destinationOf,
+  findDownNodes,
+  findHoldings,
   isActiveWorker,
   isDown,
-  podsIn,
   spareLogServer,
   toAction,
-  withoutDanger,
 } from '@restate-preflight/core/host'
 import {
   formatReplication,
   type RegisteredNode,
   type ReplicationProperty,
 } from '@restate-preflight/core/model'
-import { remainsOn } from '@restate-preflight/engine/parts'
+import { listLastSteps } from './last-steps.ts'
 import { type Judged, noDetails, sameQuestion } from './question.ts'
+import { hasRecords, listRemains } from './remains.ts'
+import { listStepsToEmpty, listStepsToHandOver } from './removal-steps.ts'
 import type { Modelled } from './situation.ts'
 import { findOutWhy } from './ways-out.ts'
 
@@ -38,15 +40,27 @@ export const noNodeLeft = ({ parts, question: { step, nodes } }: Modelled): Judg
     ? { ...noDetails, answer: 'no', because: 'no other node is left' }
     : null
 
-export const tooFewNodesLeft = ({ parts, question: { step, nodes } }: Modelled): Judged | null => {
+export const tooFewNodesLeft = ({ parts, snapshot, question: { step, nodes } }: Modelled): Judged | null => {
   const shortages = step === 'remove' ? shortagesWithout(parts, nodes) : []
   const [first] = shortages
   if (first === undefined) return null
+  const registered = parts.configuration.nodes
+  const reserve = registered.filter(
+    (node) => !nodes.has(node.id) && node.storageState === 'read-only' && !isLeaving(node),
+  )
+  const down = findDownNodes(snapshot)
+  // If a node that runs leaves too, the filter of the steps asks for the others first.
+  const lost = nodes.isSubsetOf(down)
+    ? registered.filter((node) => nodes.has(node.id) && storesLogs(node)).length
+    : 0
   return {
     ...noDetails,
     answer: 'no',
     because: `the other nodes are too few for the replication of ${first.subject}s (${formatReplication(first.replication)})`,
-    nextSteps: [{ text: 'Add another node first.' }, ...stepsToLowerReplication(shortages)],
+    nextSteps:
+      first.subject === 'log' && reserve.length > 0
+        ? [...admitLogServers(reserve, parts.nameOf), { text: 'Then ask again.' }]
+        : [{ text: 'Add another node first.' }, ...stepsToLowerReplication(shortages, lost)],
   }
 }
 
@@ -54,7 +68,7 @@ export const tooFewNodesLeft = ({ parts, question: { step, nodes } }: Modelled):
 export const snapshotsMissing = (situation: Modelled): Judged | null => {
   const { parts, question } = situation
   const { step, nodes } = question
-  if (step !== 'remove' || !remainsOn(parts, nodes).hasRecords) return null
+  if (step !== 'remove' || !hasRecords(parts, nodes)) return null
   const unable = parts.configuration.nodes
     .filter(
       ({ id, roles }) => !nodes.has(id) && roles.includes('worker') && destinationOf(parts, id) === null,
@@ -76,10 +90,8 @@ export const snapshotsMissing = (situation: Modelled): Judged | null => {
 }
 
 /** With a node down, the other nodes may be unable to restart. */
-const stepsBeforeRestarts = (
-  { parts, snapshot, question }: Modelled,
-  restarted: readonly number[],
-): readonly Action[] => {
+const stepsBeforeRestarts = (situation: Modelled, restarted: readonly number[]): readonly Action[] => {
+  const { parts, question } = situation
   const down = parts.configuration.nodes
     .map(({ id }) => nodeKey(id))
     .filter((key) => isDown(parts.identOf(key)))
@@ -89,8 +101,7 @@ const stepsBeforeRestarts = (
   const isReplaced =
     new Set(down).isSubsetOf(new Set([...question.nodes].map(nodeKey))) &&
     fewNodesLeft(parts, question.nodes).length === 0
-  if (isReplaced)
-    return withoutDanger(remainsOn(parts, question.nodes).handOver, cautionFor(snapshot)).map(toAction)
+  if (isReplaced) return listStepsToHandOver(situation).map(toAction)
   return [
     toAction({
       text: `Before the next step, bring ${list(down.map(parts.nameOf))} back, or add a node with the same roles and ask again. Until then, restarting a worker stops calls. If a node does not start, see:`,
@@ -100,9 +111,10 @@ const stepsBeforeRestarts = (
 }
 
 /** The nodes still have replicas, records or a vote, or can get them. */
-export const nodeStillUsed = ({ parts, snapshot, question: { step, nodes } }: Modelled): Judged | null => {
-  if (step !== 'remove') return null
-  const { blockers, nextSteps } = remainsOn(parts, nodes)
+export const nodeStillUsed = (situation: Modelled): Judged | null => {
+  const { parts, question } = situation
+  const { step, nodes } = question
+  const blockers = step === 'remove' ? listRemains(parts, nodes) : []
   const [first] = blockers
   if (first === undefined) return null
   return {
@@ -111,18 +123,12 @@ export const nodeStillUsed = ({ parts, snapshot, question: { step, nodes } }: Mo
     because: first.reason,
     blockers,
     notes: [...fewNodesLeft(parts, nodes), ...noSpareLogServer(parts, nodes)],
-    nextSteps: [
-      ...withoutDanger(nextSteps, cautionFor(snapshot)).map(toAction),
-      toAction({
-        text: 'Then ask again. If something is left, this shows the next step:',
-        command: preflight('can-i', 'remove', ...[...nodes].map(nodeKey), '--wait', '1m'),
-      }),
-    ],
+    nextSteps: listStepsToEmpty(situation).map(toAction),
   }
 }
 
 export const replicasUnread = ({ parts, question: { step, nodes } }: Modelled): Judged | null => {
-  const unread = step === 'remove' ? remainsOn(parts, nodes).unread : 0
+  const unread = step === 'remove' ? findHoldings(parts, nodes).unread.length : 0
   if (unread === 0) return null
   return {
     ...noDetails,
@@ -132,41 +138,19 @@ export const replicasUnread = ({ parts, question: { step, nodes } }: Modelled): 
   }
 }
 
-export const nothingLeftOnNode = ({
-  parts,
-  snapshot,
-  question: { step, nodes },
-}: Modelled): Judged | null => {
-  if (step !== 'remove') return null
-  const ids = [...nodes].map(nodeKey)
-  // The operator and Restate's chart both use this name, and keep the claim after a scale-down.
-  const claims = podsIn(snapshot)
-    .filter(({ node }) => ids.some((id) => id === node))
-    .map(({ name }) => `storage-${name}`)
+export const nothingLeftOnNode = (situation: Modelled): Judged | null => {
+  const { parts, question } = situation
+  if (question.step !== 'remove') return null
   return {
     ...noDetails,
     answer: 'yes',
-    because: `nothing is left on ${list(ids.map(parts.nameOf))}`,
-    notes: fewNodesLeft(parts, nodes),
-    nextSteps: [
-      toAction({
-        text:
-          snapshot.kubernetes === undefined
-            ? 'Stop the server, and then remove the node:'
-            : 'Lower the replicas in the `RestateCluster` or in the values of the Helm chart, which stops the pods with the highest numbers. Then remove the node:',
-        command: restatectl('nodes', 'remove', '--nodes', ids.join(',')),
-      }),
-      ...(claims.length === 0
-        ? []
-        : [
-            toAction({
-              text: `Then delete the volume ${agree(claims.length, 'claim', 'claims')}. After a scale-up, a pod with the data of a removed node would keep crashing:`,
-              command: kubectl('delete', 'pvc', ...claims),
-            }),
-          ]),
-    ],
+    because: `nothing is left on ${list([...question.nodes].map(parts.nameOf))}`,
+    notes: fewNodesLeft(parts, question.nodes),
+    nextSteps: listLastSteps(situation).map(toAction),
   }
 }
+
+const storesLogs = ({ storageState }: RegisteredNode): boolean => storageState === 'read-write'
 
 const fewNodesLeft = ({ configuration }: ClusterParts, leaving: ReadonlySet<number>): readonly string[] => {
   const staying = configuration.nodes.length - leaving.size
@@ -180,10 +164,8 @@ const fewNodesLeft = ({ configuration }: ClusterParts, leaving: ReadonlySet<numb
 const noSpareLogServer = (parts: ClusterParts, leaving: ReadonlySet<number>): readonly string[] => {
   const { configuration } = parts
   const nodes = configuration.nodes.filter(({ id }) => !leaving.has(id))
-  const storesLogs = configuration.nodes.some(
-    ({ id, storageState }) => leaving.has(id) && storageState === 'read-write',
-  )
-  return storesLogs && spareLogServer({ ...parts, configuration: { ...configuration, nodes } }) !== null
+  const losesServer = configuration.nodes.some((node) => leaving.has(node.id) && storesLogs(node))
+  return losesServer && spareLogServer({ ...parts, configuration: { ...configuration, nodes } }) !== null
     ? ['Afterwards, logs need all remaining log servers, and none of them can stop.']
     : []
 }
@@ -203,7 +185,6 @@ const shortagesWithout = (
 ): readonly Shortage[] => {
   const own = configuration.nodes.filter(({ id }) => leaving.has(id))
   const others = { ...configuration, nodes: configuration.nodes.filter(({ id }) => !leaving.has(id)) }
-  const storesLogs = ({ storageState }: RegisteredNode): boolean => storageState === 'read-write'
   const shortages: Shortage[] = []
   if (
     defaultProvider.kind === 'replicated' &&
@@ -229,7 +210,7 @@ const shortagesWithout = (
 }
 
 /** Not offered for copies in several zones or regions, because a plain number would also drop that rule. */
-const stepsToLowerReplication = (shortages: readonly Shortage[]): readonly Action[] => {
+const stepsToLowerReplication = (shortages: readonly Shortage[], lostServers: number): readonly Action[] => {
   if (
     shortages.some(
       ({ nodes, replication: { zone, region } }) => nodes === 0 || (zone ?? region) !== undefined,
@@ -239,6 +220,8 @@ const stepsToLowerReplication = (shortages: readonly Shortage[]): readonly Actio
   // If records need all log servers, none of them can stop.
   const copiesOf = ({ subject, nodes }: Shortage): number =>
     subject === 'log' && nodes > 2 ? nodes - 1 : nodes
+  // New segments also use the lost log servers, and cannot be sealed if those could have all copies of a record.
+  if (shortages.some((one) => one.subject === 'log' && copiesOf(one) <= lostServers)) return []
   const cost = shortages.some(({ nodes }) => nodes === 1)
     ? 'With one copy, calls stop while its node is down, and the loss of its disk can lose data'
     : 'The cluster then tolerates fewer failures'

@@ -1,8 +1,10 @@
-import { actionsFor } from '@restate-preflight/core/host'
+import type { Action } from '@restate-preflight/core'
+import { actionsFor, keepSafeSteps, toAction } from '@restate-preflight/core/host'
 import { unreadText } from '@restate-preflight/engine/parts'
 import { judgeHangingCalls } from './calls.ts'
 import { customCheckRefuses } from './custom-checks.ts'
 import { nodeDisputed } from './disputed.ts'
+import { noteReplacedPods } from './last-steps.ts'
 import { isPauseAccepted, pauseAccepted } from './pause.ts'
 import { type Judged, noDetails, stepToAccept } from './question.ts'
 import { largestOutOfReach, nodeHidden, nodeOutOfReach } from './reach.ts'
@@ -46,14 +48,22 @@ export const applyRules = (situation: NodeSituation): Ruling => {
       rule: name,
       notes: [
         ...overridden,
+        ...noteReplacedPods(situation),
         ...judged.notes,
         ...(situation.custom?.notes ?? []),
         ...(unread === null ? [] : [unread]),
       ],
-      nextSteps: [...judged.nextSteps, ...stepToAccept(judged, situation.question)],
+      nextSteps: finishSteps(judged, situation),
     }
   }
   throw new Error('the last rule of can-i always applies')
+}
+
+/** The steps of an answer that may be printed. */
+export const finishSteps = (judged: Judged, { snapshot, question }: NodeSituation): readonly Action[] => {
+  const leaving = question.step === 'remove' ? question.nodes : undefined
+  const safe = keepSafeSteps(judged.nextSteps, snapshot, { leaving })
+  return [...safe.map(toAction), ...stepToAccept(judged, question)]
 }
 
 /** Whether the answer is no, by a rule that comes before those about the disks of the members. */

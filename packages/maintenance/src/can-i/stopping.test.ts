@@ -343,7 +343,12 @@ describe('can-i stop', () => {
   it.each<readonly [string, ClusterBuilder, readonly number[], RegExp]>([
     ['a single node', clusterBuilder({ nodes: 1 }), [1], /calls wait until it is back/],
     ['two nodes at once', clusterBuilder(), [1, 2], /can-i stop --max/],
-    ['a metadata store of two members', clusterBuilder({ nodes: 2 }), [1], /metadata-server add-node/],
+    [
+      'a metadata store of two members',
+      clusterBuilder({ nodes: 2 }),
+      [1],
+      /three nodes with the role `metadata-server`/,
+    ],
   ])('has a way out for %s', (_, builder, nodes, way) => {
     const { answer, nextSteps } = ask(builder, 'stop', nodes)
     expect(answer).toBe('no')

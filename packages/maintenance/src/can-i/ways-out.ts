@@ -9,7 +9,7 @@ import {
   preflight,
 } from '@restate-preflight/core'
 import { isSilent, remediesFor } from '@restate-preflight/core/helpers'
-import { cautionFor, toAction, withoutDanger } from '@restate-preflight/core/host'
+import { toAction } from '@restate-preflight/core/host'
 import { isMetadataMember } from '@restate-preflight/core/model'
 import { acceptPause } from './pause.ts'
 import { sameQuestion } from './question.ts'
@@ -33,9 +33,9 @@ export const waysOut = (situation: Modelled): readonly Action[] => {
 }
 
 /** The remedies for these losses. Several losses can have the same one. */
-export const remediesIn = ({ parts, snapshot }: Modelled, losses: readonly Loss[]): readonly Action[] => {
+export const remediesIn = ({ parts }: Modelled, losses: readonly Loss[]): readonly Action[] => {
   const byText = new Map(losses.flatMap((loss) => remediesFor(parts, loss)).map((step) => [step.text, step]))
-  return withoutDanger([...byText.values()], cautionFor(snapshot)).map(toAction)
+  return [...byText.values()]
 }
 
 export const askAgain = (

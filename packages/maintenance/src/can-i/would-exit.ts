@@ -1,6 +1,6 @@
 import { nodeKey } from '@restate-preflight/core'
 import { isSilent } from '@restate-preflight/core/helpers'
-import { admitLogServers, cautionFor, toAction, withoutDanger } from '@restate-preflight/core/host'
+import { admitLogServers } from '@restate-preflight/core/host'
 import { type Judged, noDetails } from './question.ts'
 import type { Modelled } from './situation.ts'
 
@@ -23,7 +23,7 @@ export const withExitWarning = (yes: Judged, situation: Modelled): Judged => {
 }
 
 /** A log server refuses to start in these states (`crates/log-server/src/service.rs`). */
-const refuseStart = ({ snapshot, parts, lifecycle, question }: Modelled): Judged | null => {
+const refuseStart = ({ parts, lifecycle, question }: Modelled): Judged | null => {
   const exiting = parts.configuration.nodes.filter(
     ({ id, roles, storageState }) =>
       question.nodes.has(id) &&
@@ -40,7 +40,7 @@ const refuseStart = ({ snapshot, parts, lifecycle, question }: Modelled): Judged
     because: reason,
     blockers: [{ subsystem: 'logs', reason, count: exiting.length, examples: [] }],
     notes: ['It does start without the role `log-server`.'],
-    nextSteps: withoutDanger(admitLogServers(exiting, parts.nameOf), cautionFor(snapshot)).map(toAction),
+    nextSteps: admitLogServers(exiting, parts.nameOf),
     consequences: ['storage-state'],
   }
 }

@@ -4,7 +4,8 @@ import { exitCodes, reportSchemaVersion } from '@restate-preflight/engine'
 import { type Asked, askCluster, type AskInput } from '../can-i/ask.ts'
 import type { PlanReport } from './plan-report.ts'
 import { customCheckRefuses, judgeNodeStep } from '../can-i/custom-checks.ts'
-import { type Judged, type Question, stepToAccept } from '../can-i/question.ts'
+import type { Judged, Question } from '../can-i/question.ts'
+import { finishSteps } from '../can-i/rules.ts'
 import type { Modelled } from '../can-i/situation.ts'
 import { nodeWouldExit } from '../can-i/would-exit.ts'
 import { type PlannedNode, planQuestion, restartOrder } from './rolling-plan.ts'
@@ -62,7 +63,7 @@ const buildPlanReport = (asked: Asked, { tool, checks }: PlanInput): PlanReport 
       ...base,
       stoppedBy: refusal.because,
       notes: refusal.blockers.slice(1).map(({ reason }) => `Also, ${reason}.`),
-      nextSteps: [...refusal.nextSteps, ...stepToAccept(refusal, question)],
+      nextSteps: finishSteps(refusal, situation),
       exitCode: exitCodes.unsafe,
     }
   const nodes = nodesLeft(snapshot, to)

@@ -1,3 +1,4 @@
+import { isLeaving } from '../../what-if/kept-out.ts'
 import { preflight } from '../../advice/command.ts'
 import { counted } from '../../words/words.ts'
 import { type ActionDraft, type ActionText, draftOf } from '../../advice/action.ts'
@@ -97,7 +98,7 @@ const hasLostItsLog = (view: ClusterView, id: number | null): boolean =>
   view.nodesConfiguration?.nodes.some((node) => node.id === id && node.storageState === 'data-loss') === true
 
 const isDraining = ({ nodesConfiguration }: ClusterView, id: number | null): boolean =>
-  nodesConfiguration?.nodes.some((node) => node.id === id && node.workerState === 'draining') === true
+  nodesConfiguration?.nodes.some((node) => node.id === id && isLeaving(node)) === true
 
 /** The next step for a node that was stopped because it is being removed. */
 const removalStep = (key: string): ActionDraft => ({

@@ -3,6 +3,7 @@ import { counted } from '../../words/words.ts'
 import type { ActionDraft } from '../../advice/action.ts'
 import { plainAddress, type RegisteredNode } from '../../model/index.ts'
 import { nodeKey } from '../../snapshot/snapshot.ts'
+import { isLeaving } from '../../what-if/kept-out.ts'
 import { nodeAt, type ClusterView } from '../cluster-view.ts'
 import type { ClusterStateDefinition } from '../definition.ts'
 
@@ -38,7 +39,7 @@ const causesIn = (view: ClusterView): readonly OngoingChange[] => {
   const { epochs, nodesConfiguration } = view
   const registered = nodesConfiguration?.nodes ?? []
   const moving = [...epochs].filter(([, epoch]) => epoch?.next != null).length
-  const draining = registered.filter(({ workerState }) => workerState === 'draining')
+  const draining = registered.filter(isLeaving)
   return [...(moving > 0 ? [move(moving)] : []), ...draining.map((node) => drain(view, node))]
 }
 

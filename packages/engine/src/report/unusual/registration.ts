@@ -4,9 +4,9 @@
  */
 
 import { agree, facts, list, nodeKey, preflight, valueOf } from '@restate-preflight/core'
-import { listNodes, partsOf } from '@restate-preflight/core/host'
+import { isLeaving } from '@restate-preflight/core/helpers'
+import { isDrained, listNodes, partsOf } from '@restate-preflight/core/host'
 import { plainAddress } from '@restate-preflight/core/model'
-import { remainsOn } from '../steps/remains.ts'
 import type { Clue, ClueSearch } from './clue.ts'
 
 /** Restate knows a node by its name. Under another name, it gets a higher ID and an empty folder, and the old entry keeps the address. */
@@ -81,18 +81,13 @@ export const emptiedNodes = ({
   nodes,
   nameOf,
 }: ClueSearch): readonly Clue[] => {
-  const drained = nodes.filter(
-    ({ workerState, storageState }) => workerState === 'draining' || storageState === 'read-only',
-  )
-  if (finding.message !== 'no-answer' || drained.length === 0) return []
+  if (finding.message !== 'no-answer') return []
   const parts = partsOf(snapshot, lifecycle)
   if ('unread' in parts) return []
-  const ids = drained
+  const ids = nodes
+    .filter((node) => isLeaving(node) || node.storageState === 'read-only')
     .map(({ id }) => id)
-    .filter((id) => {
-      const { blockers, unread } = remainsOn(parts, new Set([id]))
-      return blockers.length === 0 && unread === 0
-    })
+    .filter((id) => isDrained(parts, id))
   if (ids.length === 0) return []
   const others = nodes.map(({ id }) => id).filter((id) => !ids.includes(id))
   return [

@@ -176,9 +176,9 @@ checkTester(survivesNodeLoss, {
       name: 'what is left while a node is being removed, without advising to add it again',
       snapshot: leaving(),
       findings: [
-        { message: 'metadata', targets: ['N1'], commands: ['restatectl metadata-server add-node <NODE>'] },
+        { message: 'metadata', targets: ['N1'], commands: [] },
         { message: 'partitions', targets: ['N1'], commands: [] },
-        { message: 'metadata', targets: ['N2'], commands: ['restatectl metadata-server add-node <NODE>'] },
+        { message: 'metadata', targets: ['N2'], commands: [] },
         { message: 'partitions', targets: ['N2'], commands: [] },
       ],
     },

@@ -1,0 +1,120 @@
+/**
+ * The one filter for the steps of findings, states and answers.
+ * @packageDocumentation
+ */
+
+import { isDrained } from '../cluster/holdings.ts'
+import { findSnapshotsAhead } from '../cluster/snapshots-ahead.ts'
+import { isDown } from '../error/silence.ts'
+import { derived } from '../facts/derived.ts'
+import { facts } from '../facts/facts.ts'
+import { factOf, nodeKey, type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
+import { partsOf } from '../what-if/parts-of.ts'
+import { listNodes, nodeNames } from '../words/node-names.ts'
+import { agree } from '../words/words.ts'
+import { type ActionDraft, type ActionText, commandOf, draftOf } from './action.ts'
+import { findEffect, isWrite, listRestatectlArguments } from './command-effects.ts'
+import { preflight } from './command.ts'
+import { type Basis, cautionFor, withoutDanger } from './dangerous-steps.ts'
+
+/** What some steps are for. */
+export interface Purpose {
+  readonly finding?: Basis
+  /** The nodes that the steps remove. */
+  readonly leaving?: ReadonlySet<number> | undefined
+}
+
+/**
+ * The steps that may be printed. This depends on the snapshot and not on other findings, so that it also holds if their checks are skipped or
+ * waived.
+ */
+export const keepSafeSteps = (
+  steps: readonly ActionText[],
+  snapshot: Snapshot,
+  { finding, leaving = new Set() }: Purpose = {},
+): readonly ActionText[] => {
+  const cautious = withoutDanger(steps, cautionFor(snapshot, finding))
+  const before = findPrerequisite(cautious, snapshot, leaving)
+  if (before === null) return cautious
+  // Steps build on the writes before them.
+  const firstWrite = cautious.findIndex(isWrite)
+  return [before, ...cautious.filter((step, index) => index < firstWrite || isQuestion(step))]
+}
+
+/** The registered nodes that do not answer, or that all other admin nodes count as dead. */
+export const findDownNodes = derived((snapshot: Snapshot): ReadonlySet<number> => {
+  const views = [...valuesOf(snapshot, facts.clusterState)]
+  const down = new Set<number>()
+  for (const { id } of valueOf(snapshot, facts.nodesConfiguration)?.nodes ?? []) {
+    const others = views.filter(([admin]) => admin !== nodeKey(id))
+    const states = others.flatMap(([, { nodes }]) => nodes.find((node) => node.id === id)?.state ?? [])
+    const isDead = states.length > 0 && !states.includes('alive')
+    if (isDead || isDown(factOf(snapshot, facts.ident, nodeKey(id)))) down.add(id)
+  }
+  return down
+})
+
+/** A setting can be set back, but the segments and replicas that follow from it cannot. */
+const findPrerequisite = (
+  steps: readonly ActionText[],
+  snapshot: Snapshot,
+  leaving: ReadonlySet<number>,
+): ActionDraft | null => {
+  const changes = new Set(
+    steps.filter((step) => !letsNodeStart(step, snapshot)).map((step) => findEffect(step)?.changes),
+  )
+  const movesCopies = changes.has('replication') || changes.has('placement') || changes.has('membership')
+  if ((movesCopies || changes.has('logs')) && areSnapshotsAhead(snapshot)) return replaceSnapshots
+  return movesCopies ? askForMissingNodes(snapshot, leaving) : null
+}
+
+/** Null if the steps remove all missing nodes, and no node that runs. */
+const askForMissingNodes = (snapshot: Snapshot, leaving: ReadonlySet<number>): ActionDraft | null => {
+  const down = findDownNodes(snapshot)
+  const parts = partsOf(snapshot, { nodes: new Map() })
+  const missing = [...down].filter((id) => 'unread' in parts || !isDrained(parts, id))
+  const isRepair = leaving.isSubsetOf(down) && missing.every((id) => leaving.has(id))
+  if (missing.length === 0 || isRepair) return null
+  const ifGone = agree(
+    missing.length,
+    'it is permanently gone, remove it',
+    'they are permanently gone, remove them together',
+  )
+  return {
+    text: `Bring ${listNodes(missing, nodeNames(snapshot.nodes))} back first, because changing the cluster while a node is down can stop calls. If ${ifGone}:`,
+    command: preflight('can-i', 'remove', ...missing.map(nodeKey)),
+  }
+}
+
+/** A log server exits at its start in these states, so changing them is the only way to bring it back. */
+const letsNodeStart = (step: ActionText, snapshot: Snapshot): boolean => {
+  const args = listRestatectlArguments(step).flatMap((arg) => arg.split(','))
+  if (!args.includes('read-write')) return false
+  const registered = valueOf(snapshot, facts.nodesConfiguration)?.nodes ?? []
+  const named = registered.filter(({ id }) => args.includes(nodeKey(id)))
+  return (
+    named.length > 0 && named.every(({ storageState }) => ['data-loss', 'disabled'].includes(storageState))
+  )
+}
+
+const areSnapshotsAhead = (snapshot: Snapshot): boolean => {
+  const logFacts = {
+    table: valueOf(snapshot, facts.partitionTable),
+    logs: valueOf(snapshot, facts.logs),
+    tails: valueOf(snapshot, facts.logletTails),
+  }
+  return [...valuesOf(snapshot, facts.clusterState).values()].some(
+    (view) => findSnapshotsAhead(view, logFacts).size > 0,
+  )
+}
+
+/** New replicas start from such a snapshot and break. Restate also discards new snapshots, so a trim would lose records. */
+const replaceSnapshots: ActionDraft = {
+  text: 'Do not trim logs, move replicas, or add or remove nodes yet, because the latest snapshots are ahead of their logs. Solve that first:',
+  command: preflight('explain', 'health/snapshots-taken'),
+}
+
+const isQuestion = (step: ActionText): boolean => {
+  const command = commandOf(draftOf(step))
+  return typeof command === 'object' && ['can-i', 'plan'].includes(command.args[0] ?? '')
+}

@@ -1,0 +1,139 @@
+import { type ActionDraft, type ClusterParts, nodeKey, preflight, restatectl } from '@restate-preflight/core'
+import {
+  destinationOf,
+  findDownNodes,
+  findHoldings,
+  keepSafeSteps,
+  listNodes,
+} from '@restate-preflight/core/host'
+import { formatReplication, freezeReason, type RegisteredNode } from '@restate-preflight/core/model'
+import { hasRecords } from './remains.ts'
+import type { Modelled } from './situation.ts'
+
+/** The steps that move everything to other nodes, in order. */
+export const listStepsToEmpty = (situation: Modelled): readonly ActionDraft[] => {
+  const { parts, snapshot, question } = situation
+  const { partitions, onOneNode } = findHoldings(parts, question.nodes)
+  const frozen = partitions.filter(
+    (id) => freezeReason(parts.epochs.get(id)?.placementPolicy ?? null) !== null,
+  )
+  const trims = hasRecords(parts, question.nodes)
+  const steps: ActionDraft[] = []
+  if (trims && (partitions.length > 0 || mayHideSnapshots(parts))) steps.push(takeSnapshots)
+  steps.push(...listStepsToHandOver(situation))
+  if (onOneNode.length > 0)
+    steps.push({
+      text: 'See how to replicate the logs:',
+      command: preflight('explain', 'provisioning/log-provider-replicated'),
+    })
+  if (frozen.length > 0)
+    steps.push({
+      text: 'Unfreeze the placement of these partitions, because Restate does not move them otherwise:',
+      command: restatectl('partitions', 'placement', 'unfreeze', ...frozen),
+    })
+  if (partitions.length > 0)
+    steps.push({
+      text: 'Wait until the partitions have moved:',
+      command: preflight('wait', '--for', 'consistency/replicas-settled'),
+    })
+  if (trims)
+    steps.push({
+      text: 'Create snapshots of all partitions, and delete the older records. This requires a snapshot repository (`worker.snapshots.destination`):',
+      command: restatectl('snapshots', 'create', '--trim-log'),
+      dangerous: true,
+    })
+  const same = ['can-i', 'remove', ...[...question.nodes].map(nodeKey)]
+  // If something else has to be solved first, the answer says that instead.
+  const mayBegin = keepSafeSteps(steps, snapshot, { leaving: question.nodes }).includes(takeSnapshots)
+  if (mayBegin && mayHideSnapshots(parts))
+    return [takeSnapshots, { text: 'Then ask again for the remaining steps:', command: preflight(...same) }]
+  const text = 'Then ask again. If something is left, this shows the next step:'
+  return [...steps, { text, command: preflight(...same, '--wait', '1m') }]
+}
+
+/** After a restore, the latest snapshot can have a state that the restore has undone. */
+const takeSnapshots: ActionDraft = {
+  text: 'Take snapshots, so that new replicas start from the current state:',
+  command: restatectl('snapshots', 'create'),
+}
+
+/** The steps after which no quorum counts on the nodes. They need no snapshots. */
+export const listStepsToHandOver = ({ parts, snapshot, question }: Modelled): readonly ActionDraft[] => {
+  const { active, writable, written, voting } = findHoldings(parts, question.nodes)
+  const steps: ActionDraft[] = []
+  if (active.length > 0)
+    steps.push({
+      text: 'Move the partitions to other nodes:',
+      command: restatectl(
+        'nodes',
+        'set-worker-state',
+        '--nodes',
+        joinIds(active),
+        '--worker-state',
+        'draining',
+      ),
+    })
+  if (writable.length > 0) {
+    const args = ['--nodes', joinIds(writable), '--storage-state', 'read-only']
+    // A node that lost the role keeps its state.
+    const dangerous = writable.some(({ roles }) => !roles.includes('log-server'))
+    if (dangerous) args.push('--force')
+    steps.push({
+      text: 'Write new records to other nodes:',
+      command: restatectl('nodes', 'set-storage-state', ...args),
+      dangerous,
+    })
+  }
+  // Restate does not do this on its own if the new segment would have fewer log servers.
+  if (written.length > 0)
+    steps.push({
+      text: 'Create new log segments, because some logs otherwise keep their log servers:',
+      command: restatectl(
+        'logs',
+        'reconfigure',
+        '--log-id',
+        formatRange(written),
+        ...listReplicationFlags(parts),
+      ),
+    })
+  if (voting.length > 0)
+    steps.push({
+      text: `Remove ${voting.length === 1 ? 'it' : 'them'} from the metadata store:`,
+      command: restatectl('metadata-server', 'remove-node', joinIds(voting)),
+    })
+  const [first] = steps
+  if (first === undefined) return []
+  const all = new Set(parts.configuration.nodes.map(({ id }) => id))
+  const needed = listNodes(all.difference(question.nodes).difference(findDownNodes(snapshot)), parts.nameOf)
+  return steps.with(0, {
+    ...first,
+    text: `${needed} must be running during all of the next steps. ${first.text}`,
+  })
+}
+
+/** Without a schedule, a leader only looks into the repository when it takes a snapshot. Until then, one that is ahead of its log is hidden. */
+const mayHideSnapshots = (parts: ClusterParts): boolean => {
+  if (parts.configuration.nodes.every(({ id }) => destinationOf(parts, id) == null)) return false
+  const nodes = [...parts.views.values()].flatMap((view) => view.nodes)
+  const replicas = nodes.flatMap((node) => (node.state === 'alive' ? node.partitions : []))
+  return replicas.some(({ effectiveMode, archivedLsn }) => effectiveMode === 'leader' && archivedLsn === null)
+}
+
+/** By default, a new segment has the replication of the one before it, which the remaining nodes may be too few for. */
+const listReplicationFlags = ({ logs: { logs, defaultProvider } }: ClusterParts): readonly string[] => {
+  if (defaultProvider.kind !== 'replicated') return []
+  const configured = formatReplication(defaultProvider.replication)
+  const tails = logs.map(({ chain }) => chain.at(-1)?.loglet)
+  const differs = tails.some(
+    (tail) => tail?.kind === 'replicated' && formatReplication(tail.replication) !== configured,
+  )
+  return differs ? ['--replication', configured] : []
+}
+
+const joinIds = (nodes: readonly RegisteredNode[]): string => nodes.map(({ id }) => nodeKey(id)).join(',')
+
+/** `0-3`. restatectl accepts an ID or a range, not a list. */
+const formatRange = (ids: readonly string[]): string => {
+  const sorted = ids.map(Number).toSorted((a, b) => a - b)
+  return [...new Set([sorted.at(0), sorted.at(-1)])].join('-')
+}
