@@ -8,6 +8,7 @@ import {
   preflight,
   restatectl,
 } from '@restate-preflight/core'
+import { isLeaving } from '@restate-preflight/core/helpers'
 import { ifAllAreDown } from '../../causes.ts'
 import { activeReplicas } from '../../seen-replicas.ts'
 
@@ -81,7 +82,7 @@ export const replicasSettled = defineCheck({
     const data = { partition: target.id, current: replicas }
     if (epoch.next !== null) return report('moving', { ...data, next: epoch.next.replicaSet.map(nodeKey) })
     const draining = facts.register.nodes
-      .filter(({ workerState }) => workerState === 'draining')
+      .filter(isLeaving)
       .map(({ id }) => nodeKey(id))
       .filter((node) => replicas.includes(node))
     if (draining.length > 0) return report('draining', { ...data, nodes: draining })

@@ -8,7 +8,7 @@ import {
   preflight,
   restatectl,
 } from '@restate-preflight/core'
-import { errorName, isGatewayFailure } from '@restate-preflight/core/helpers'
+import { errorName, isGatewayFailure, isLeaving } from '@restate-preflight/core/helpers'
 import {
   addressIsWrong,
   metadataHasNoQuorum,
@@ -149,11 +149,8 @@ export const nodeAlive = defineCheck({
   run(context) {
     const { lifecycle, nodes, facts, look, available, nameOf, report, unknown } = context
     const node = context.target.id
-    const { storageState, workerState, currentGeneration } = registrationOf(
-      facts.configuration,
-      node,
-      context,
-    )
+    const registration = registrationOf(facts.configuration, node, context)
+    const { storageState, currentGeneration } = registration
     const { state, because } = lifecycle.nodes.get(node) ?? { state: 'unreachable', because: 'not asked' }
     const ident = look('ident')
     if (ident.status === 'unavailable') {
@@ -173,7 +170,7 @@ export const nodeAlive = defineCheck({
       return report('no-answer', data, {
         follows,
         ...(pod !== undefined && pod.status !== 'Running' && { fix: [start, removeIfGone] }),
-        ...(workerState === 'draining' && stepToRemove(node, nameOf)),
+        ...(isLeaving(registration) && stepToRemove(node, nameOf)),
       })
     }
     const { nodeId, ageSeconds } = ident.value
