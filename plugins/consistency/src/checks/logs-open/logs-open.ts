@@ -44,13 +44,7 @@ export const logsOpen = defineCheck({
       summary: '{log|Log|Logs} {log} {log|is|are} sealed until the next write',
       details: '{log|Log|Logs} {log}: seal at LSN {baseLsn} (segment {index}), without a segment after it.',
       impact: 'Nothing is at risk. The next write creates a new segment.',
-      fix: [
-        'No action is needed.',
-        {
-          text: 'To create a new segment now:',
-          command: restatectl('logs', 'reconfigure', '--log-id', '{log}'),
-        },
-      ],
+      fix: ['No action is needed.'],
     },
     'cannot-reopen': {
       summary: '{log|Log|Logs} {log} {log|is|are} sealed and cannot get a new segment',

@@ -83,11 +83,7 @@ checkTester(membersSpanLocations, {
         },
       ],
     },
-    {
-      name: 'a zone with three of five members, of which none must be removed while others are down',
-      snapshot: spread({ zone: 2 }, ['eu.a', 'eu.a', 'eu.a', 'eu.b', 'eu.c']).down('N4').down('N5'),
-      findings: [{ message: 'majority-in-one-place', targets: ['cluster', 'N1', 'N2', 'N3'], commands: [] }],
-    },
+
     {
       name: 'a zone with two of three members, next to a third zone whose only node is down',
       snapshot: withMembers([1, 2, 3], spread({ zone: 2 }, ['eu.a', 'eu.a', 'eu.b', 'eu.c'])).down('N4'),

@@ -4,9 +4,9 @@ import {
   externalMetadataStore,
   facts,
   hasExternalMetadataStore,
-  list,
   majority,
   nodeKey,
+  preflight,
   restatectl,
   whyNotAsked,
   type FindingDetails,
@@ -39,12 +39,8 @@ export const membersSpanLocations = defineCheck({
         'If the {scope} fails, the copies of the data in other locations do not help: without the metadata store, partitions get no new leader.',
       fix: [
         {
-          text: 'Add members in other locations, one at a time. For <NODE>, use the ID of a node with the role `metadata-server`:',
-          command: restatectl('metadata-server', 'add-node', '<NODE>'),
-        },
-        {
-          text: 'Then remove members in {place}, one at a time. For <NODE>, use the ID of one of them:',
-          command: restatectl('metadata-server', 'remove-node', '<NODE>'),
+          text: 'Add members in other locations, and then remove members in {place}. For the steps, see:',
+          command: preflight('explain', 'consistency/members-span-locations'),
         },
       ],
     },
@@ -73,7 +69,6 @@ export const membersSpanLocations = defineCheck({
     const ids = Object.keys(newest.members).map(Number)
     const members = register.nodes.filter(({ id }) => ids.includes(id))
     const isUp = (id: number) => lifecycle.nodes.get(nodeKey(id))?.state === 'serving'
-    const down = ids.filter((id) => !isUp(id)).map(nodeKey)
     const reported = new Set<string>()
     for (const { scope, needs, replication } of spread) {
       for (const [place, own] of Map.groupBy(members, (member) => locationInScope(member, scope))) {
@@ -99,17 +94,11 @@ export const membersSpanLocations = defineCheck({
             isUp(node.id) &&
             locationInScope(node, scope) !== null,
         )
-        const fix =
-          down.length > 0 ? waitFor(down.map(nameOf)) : stepsFor({ members, own, spares, scope }, nameOf)
+        const fix = stepsFor({ members, own, spares, scope }, nameOf)
         report('majority-in-one-place', data, { targets: [target, ...targets], ...fix })
       }
     }
   },
-})
-
-/** Restate removes a member even if the others have no majority afterwards. */
-const waitFor = (down: readonly string[]): Pick<FindingDetails, 'fix'> => ({
-  fix: `${list(down)} must be up before you remove other members. Otherwise, the metadata store can stop. When all members are up, check again.`,
 })
 
 interface Distribution {

@@ -46,10 +46,7 @@ export const partitionHasEpoch = defineCheck({
           text: 'After 30 s, check whether the {partition|partition has|partitions have} replicas again:',
           command: restatectl('partitions', 'list'),
         },
-        {
-          text: 'If not, place {partition|it|them} on the nodes that have the data. For <PARTITION>, use one ID at a time, and for <NODES>, a list such as `N1,N2`:',
-          command: restatectl('partitions', 'placement', 'set', '<PARTITION>', '--replicas', '<NODES>'),
-        },
+        'If not, keep the disks of all workers, and ask the Restate team for help.',
       ],
     },
   },

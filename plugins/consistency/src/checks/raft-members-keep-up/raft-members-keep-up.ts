@@ -59,10 +59,9 @@ export const raftMembersKeepUp = defineCheck({
           on: '{node}',
         },
         {
-          text: 'If a member does not catch up, remove it from the metadata store, one member at a time. For <NODE>, use its ID:',
-          command: restatectl('metadata-server', 'remove-node', '<NODE>'),
+          text: 'If a member still does not catch up, see:',
+          command: preflight('explain', 'consistency/raft-members-keep-up'),
         },
-        { text: 'Then add it again:', command: restatectl('metadata-server', 'add-node', '<NODE>') },
       ],
     },
     'indexes-impossible': {

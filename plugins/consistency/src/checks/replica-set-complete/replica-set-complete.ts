@@ -1,4 +1,4 @@
-import { counted, defineCheck, facts, nodeKey, restatectl } from '@restate-preflight/core'
+import { counted, defineCheck, facts, nodeKey, preflight, restatectl } from '@restate-preflight/core'
 import { freezeReason, epochKey, formatReplication, locationScopes } from '@restate-preflight/core/model'
 import { isSilentNode, nodeIsDown } from '../../causes.ts'
 import { placesOf } from '../../locations.ts'
@@ -26,8 +26,8 @@ export const replicaSetComplete = defineCheck({
           command: restatectl('nodes', 'list'),
         },
         {
-          text: 'If it does not, the placement may be frozen. To unfreeze it:',
-          command: restatectl('partitions', 'placement', 'unfreeze', '{partition}'),
+          text: 'If it does not, check whether the placement is frozen:',
+          command: preflight('check', 'consistency/nothing-frozen'),
         },
       ],
     },
@@ -41,19 +41,6 @@ export const replicaSetComplete = defineCheck({
         {
           text: 'If this is not intended, unfreeze the placement:',
           command: restatectl('partitions', 'placement', 'unfreeze', '{partition}'),
-        },
-        {
-          text: 'Or choose the nodes yourself. For <PARTITION>, use a single ID. For <NODES>, use a list such as `N1,N2`. For <REASON>, use a word or a text in quotes:',
-          command: restatectl(
-            'partitions',
-            'placement',
-            'set',
-            '<PARTITION>',
-            '--replicas',
-            '<NODES>',
-            '--freeze',
-            '<REASON>',
-          ),
         },
       ],
     },

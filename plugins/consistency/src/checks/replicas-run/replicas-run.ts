@@ -16,17 +16,11 @@ import { activeReplicas } from '../../seen-replicas.ts'
 const fewerCopies =
   '{partition|The partition has|The partitions have} fewer running copies than planned, and {partition|tolerates|tolerate} fewer failures.'
 
-const stepsToRun = [
-  {
-    text: 'Search the {nodes|log|logs} of {nodes} for "Partition processor" to see the reason.',
-    tasks: ['read-log'],
-    on: '{nodes}',
-  },
-  {
-    text: 'If the snapshot is missing or damaged, take a new one. The next attempt starts from it:',
-    command: restatectl('snapshots', 'create', '{partition}'),
-  },
-] as const
+const readLog = {
+  text: 'Search the {nodes|log|logs} of {nodes} for "Partition processor" to see the reason.',
+  tasks: ['read-log'],
+  on: '{nodes}',
+} as const
 
 /** How long a replica may take to apply its first record, after its node has started or it was placed. */
 const startSeconds = 60
@@ -65,14 +59,20 @@ export const replicasRun = defineCheck({
       details:
         'Restate has counted several errors for {partition|this replica|each of these replicas} on {nodes}, and keeps trying.',
       impact: fewerCopies,
-      fix: stepsToRun,
+      fix: [
+        readLog,
+        {
+          text: 'If the snapshot is missing or damaged, take a new one. The next attempt starts from it:',
+          command: restatectl('snapshots', 'create', '{partition}'),
+        },
+      ],
     },
     'replica-stuck': {
       summary: '{partition|Partition|Partitions} {partition} {partition|is|are} still starting on {nodes}',
       details:
         'The {partition|replica is|replicas are} not active after more than a minute, and not applying records.',
       impact: fewerCopies,
-      fix: stepsToRun,
+      fix: [readLog],
     },
     'replica-outside': {
       summary:

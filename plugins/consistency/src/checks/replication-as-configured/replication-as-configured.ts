@@ -18,8 +18,8 @@ export const replicationAsConfigured = defineCheck({
       fix: [
         'After a change of the configuration, wait a few minutes.',
         {
-          text: 'If this lasts and enough log servers are alive, create new segments:',
-          command: restatectl('logs', 'reconfigure', '--log-id', '{ids}', '--replication', '{wanted}'),
+          text: 'If this lasts, check that enough log servers are alive and have the storage state `read-write`:',
+          command: restatectl('nodes', 'list', '--extra'),
         },
       ],
     },

@@ -16,13 +16,7 @@ export const sequencersRun = defineCheck({
       summary: 'The {log|sequencer of log|sequencers of logs} {log} {log|is|are} down: {sequencer}',
       details: '{sequencer} {sequencer|does|do} not answer.',
       impact: 'The next write takes seconds longer, because the log first needs a new segment.',
-      fix: [
-        'Wait for the next write: the leader of the partition then creates the new segment.',
-        {
-          text: 'If it does not, create one:',
-          command: restatectl('logs', 'reconfigure', '--log-id', '{log}'),
-        },
-      ],
+      fix: ['Wait for the next write: the leader of the partition then creates the new segment.'],
     },
     'sequencer-outdated': {
       summary: 'The {log|sequencer of log|sequencers of logs} {log} {log|was|were} replaced: {sequencer}',

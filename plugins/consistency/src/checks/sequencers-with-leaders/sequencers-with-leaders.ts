@@ -1,12 +1,4 @@
-import {
-  compareText,
-  defineCheck,
-  facts,
-  leadersOf,
-  logWithId,
-  restatectl,
-  type Target,
-} from '@restate-preflight/core'
+import { compareText, defineCheck, facts, leadersOf, logWithId, type Target } from '@restate-preflight/core'
 
 export const sequencersWithLeaders = defineCheck({
   id: 'consistency/sequencers-with-leaders',
@@ -23,13 +15,7 @@ export const sequencersWithLeaders = defineCheck({
         '{partitions|Partition|Partitions} {partitions} {partitions|writes|write} through another node',
       details: '{differences}.',
       impact: 'Each write needs an additional network hop. Nothing is at risk.',
-      fix: [
-        'No action is needed: this ends when the log gets a new segment.',
-        {
-          text: 'To move the sequencer now, create a new segment. For <LOG>, use the ID of the log, and for <NODE>, the leader of the partition:',
-          command: restatectl('logs', 'reconfigure', '--log-id', '<LOG>', '--sequencer', '<NODE>'),
-        },
-      ],
+      fix: ['No action is needed: this ends when the log gets a new segment.'],
     },
   },
   run({ target, facts, available, missing, nameOf, report, unknown }) {

@@ -42,8 +42,6 @@ checkTester(leadersSpread, {
             count: 22,
             total: 24,
             share: 8,
-            other: 'N2',
-            partitions: ['0', '1', '2', '3', '4', '5', '6', '7', '8', '9'],
           },
         },
       ],

@@ -8,7 +8,7 @@ export const leadersSpread = defineCheck({
   should: 'the leaders of partitions are spread over the workers',
   tags: ['partitions'],
   severity: 'info',
-  // Before, leaders cannot be pinned.
+  // Before, an operator cannot move leaders.
   applies: { restate: versionsWith('leadership-policy') },
   facts: { epochs: facts.epoch, table: facts.partitionTable, configuration: facts.nodesConfiguration },
   absence: { handled: ['epochs'] },
@@ -22,10 +22,9 @@ export const leadersSpread = defineCheck({
       impact: '{node} does most of the work, so calls can be slower than necessary. Nothing is at risk.',
       fix: [
         {
-          text: 'Let {other} lead some of these partitions. It already has replicas of them:',
-          command: restatectl('partitions', 'leadership', 'pin', '--node', '{other}', '{partitions}'),
+          text: 'No action is needed. To see the leaders and their replicas:',
+          command: restatectl('partitions', 'list'),
         },
-        'If {node} still leads many partitions after that, run the check again to get the next step.',
       ],
     },
   },
@@ -39,22 +38,14 @@ export const leadersSpread = defineCheck({
     const share = epochs.length / workers.length
     if (busiest === undefined || led(busiest).length <= 2 * share + tolerated) return
 
-    const movable = (other: number) =>
-      led(busiest).filter(({ epoch }) => isFree(epoch) && epoch.current.replicaSet.includes(other))
-    const [other] = workers
-      .filter((worker) => worker !== busiest && movable(worker).length > 0)
-      .toSorted((a, b) => led(a).length - led(b).length)
-    // Otherwise, its leaders were pinned there, or have no other replica.
-    if (other === undefined) return
-    const half = Math.ceil((led(busiest).length - led(other).length) / 2)
-    const moved = movable(other).slice(0, half)
+    const replicas = led(busiest).flatMap(({ epoch }) => (isFree(epoch) ? epoch.current.replicaSet : []))
+    // Its leaders were pinned there, or have no other replica.
+    if (!workers.some((worker) => worker !== busiest && replicas.includes(worker))) return
     report('many-leaders', {
       node: nodeKey(busiest),
       count: led(busiest).length,
       total: epochs.length,
       share: Math.round(share),
-      other: nodeKey(other),
-      partitions: moved.map(({ id }) => String(id)),
     })
   },
 })
@@ -65,5 +56,5 @@ const tolerated = 4
 const activeWorkers = ({ nodes }: NodesConfiguration): readonly number[] =>
   nodes.filter(({ workerState }) => workerState === 'active').map(({ id }) => id)
 
-/** Whether the leader can be pinned without changing a policy that an operator has set. */
+/** Whether no operator has chosen the leader. */
 const isFree = ({ leadershipPolicy }: EpochMetadata): boolean => leadershipPolicy === null

@@ -42,8 +42,8 @@ export const logStorageIntact = defineCheck({
         },
         { text: 'Then start restate-server on {node}.', tasks: ['restart'], on: '{node}', dangerous: true },
         {
-          text: 'If the data is permanently gone, keep all other log servers running. To replace {node}, see:',
-          command: preflight('explain', 'health/log-storage-intact'),
+          text: 'If the data is permanently gone, keep all other log servers running. Add an empty node with a new name, and get the steps to remove {node}:',
+          command: preflight('can-i', 'remove', '{node}'),
         },
       ],
     },

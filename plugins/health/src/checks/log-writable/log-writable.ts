@@ -1,4 +1,4 @@
-import { defineCheck, facts, restatectl, writeQuorum } from '@restate-preflight/core'
+import { defineCheck, facts, writeQuorum } from '@restate-preflight/core'
 import type { StorageState } from '@restate-preflight/core/model'
 import { missedQuorum } from '../../log-tail.ts'
 
@@ -24,10 +24,7 @@ export const logWritable = defineCheck({
         '{log|The partition that uses this log is|The partitions that use these logs are} stalled until Restate moves {log|it|them} to other log servers, which takes 4 to 10 s, or until the missing ones are back.',
       fix: [
         'Bring the missing log servers back.',
-        {
-          text: 'If health/log-sealable passes, Restate also moves the {log|log|logs} to other log servers as soon as enough of them are read-write. To start the move by hand:',
-          command: restatectl('logs', 'reconfigure', '--log-id', '{log}'),
-        },
+        'If health/log-sealable passes, Restate also moves the {log|log|logs} to other log servers as soon as enough of them are read-write.',
       ],
     },
   },

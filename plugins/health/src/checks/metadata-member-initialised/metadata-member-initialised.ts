@@ -1,4 +1,4 @@
-import { defineCheck, facts, restatectl } from '@restate-preflight/core'
+import { defineCheck, facts, preflight } from '@restate-preflight/core'
 import { plainAddress } from '@restate-preflight/core/model'
 import { addressIsWrong } from '../../causes.ts'
 import { registrationOf } from '../../registration.ts'
@@ -26,8 +26,8 @@ export const metadataMemberInitialised = defineCheck({
           tasks: ['configure'],
         },
         {
-          text: 'If {node} should not be in the metadata store, remove {node|it|them}:',
-          command: restatectl('metadata-server', 'remove-node', '{node}'),
+          text: 'If {node} should not be in the cluster, get the steps to remove {node|it|them}:',
+          command: preflight('can-i', 'remove', '{node}'),
         },
       ],
     },

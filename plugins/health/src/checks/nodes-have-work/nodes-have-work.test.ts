@@ -52,7 +52,7 @@ checkTester(nodesHaveWork, {
         {
           message: 'few-partitions',
           targets: ['N4'],
-          data: { share: 'n4 (N4) has 0 partitions; the average is 12', range: '0-23' },
+          data: { share: 'n4 (N4) has 0 partitions; the average is 12' },
         },
       ],
     },
@@ -63,8 +63,8 @@ checkTester(nodesHaveWork, {
         {
           message: 'few-logs',
           targets: ['N4'],
-          data: { share: 'n4 (N4) has 0 logs; the average is 18', range: '0-17' },
-          commands: ['restatectl logs reconfigure --log-id {range} --nodeset {node}'],
+          data: { share: 'n4 (N4) has 0 logs; the average is 18' },
+          commands: [],
         },
       ],
     },

@@ -1,4 +1,4 @@
-import { counted, defineCheck, facts, restatectl } from '@restate-preflight/core'
+import { counted, defineCheck, facts, preflight } from '@restate-preflight/core'
 import { allEpochs } from '../../all-epochs.ts'
 import { registrationOf } from '../../registration.ts'
 import { answeredValue } from '../../silence.ts'
@@ -35,22 +35,16 @@ export const nodesHaveWork = defineCheck({
       impact: 'The other workers do most of the work. Nothing is at risk.',
       fix: [
         {
-          text: 'If the placement of partitions is frozen, unfreeze it. Restate then moves some partitions to {node}:',
-          command: restatectl('partitions', 'placement', 'unfreeze', '{range}'),
+          text: 'No action is needed. Restate moves partitions to {node} unless their placement is frozen. To check that:',
+          command: preflight('check', 'consistency/nothing-frozen'),
         },
-        { text: 'To see where the replicas are:', command: restatectl('partitions', 'list') },
       ],
     },
     'few-logs': {
       summary: '{node} {node|stores|store} few logs',
       details: '{share}.',
       impact: 'The other log servers store most of the data. Nothing is at risk.',
-      fix: [
-        {
-          text: 'Restate prefers the log servers that a log already has. Start new segments that also use {node}. This briefly pauses writes:',
-          command: restatectl('logs', 'reconfigure', '--log-id', '{range}', '--nodeset', '{node}'),
-        },
-      ],
+      fix: ['No action is needed. Restate prefers the log servers that a log already has.'],
     },
   },
   run(context) {
@@ -69,8 +63,7 @@ export const nodesHaveWork = defineCheck({
     })
     if (storageState === 'read-write' && isIdle(id, nodesets, servers.length)) {
       const share = shareText(nameOf(node), 'log', id, nodesets, servers.length)
-      const fairShare = Math.round(nodesets.length / servers.length)
-      report('few-logs', { node, share, range: rangeOf(logs.map((log) => log.id).slice(0, fairShare)) })
+      report('few-logs', { node, share })
     }
 
     const workers = nodes.filter((other) => other.workerState === 'active')
@@ -81,7 +74,7 @@ export const nodesHaveWork = defineCheck({
     )
     if (isIdle(id, replicas, workers.length)) {
       const share = shareText(nameOf(node), 'partition', id, replicas, workers.length)
-      report('few-partitions', { node, share, range: rangeOf([...epochs.keys()].map(Number)) })
+      report('few-partitions', { node, share })
     }
   },
 })
@@ -105,6 +98,3 @@ const shareText = (
   nodes: number,
 ): string =>
   `${name} has ${counted(countOf(node, copies), kind)}; the average is ${Math.round(copies.length / nodes)}`
-
-/** IDs start at 0 and have no gaps. */
-const rangeOf = (ids: readonly number[]): string => `0-${Math.max(...ids)}`

@@ -6,7 +6,6 @@ import {
   nodeKey,
   preflight,
   replicasIn,
-  restatectl,
 } from '@restate-preflight/core'
 
 export const replicasIntact = defineCheck({
@@ -26,10 +25,7 @@ export const replicasIntact = defineCheck({
       impact:
         'A broken replica does not start again by itself, so the partition has one copy fewer. The reason ahead-of-log also means that the log has lost records that were applied.',
       fix: [
-        {
-          text: 'Keep the other replicas running, and take a snapshot of them first:',
-          command: restatectl('snapshots', 'create', '{partition}'),
-        },
+        'Keep the other replicas running.',
         'Find out why the log has lost records.',
         {
           text: 'To replace the broken {partition|replica|replicas}, see:',

@@ -35,7 +35,6 @@ checkTester(replicationApplied, {
           targets: ['cluster', 'N2', 'N3'],
           data: {
             used: 'the replication of logs is 3 and the replication of partitions is 2',
-            change: ['--log-replication={zone: 2, node: 3}', '--partition-replication={zone: 2}'],
           },
         },
       ],
@@ -52,9 +51,11 @@ checkTester(replicationApplied, {
             nodes: ['N2', 'N3'],
             wanted: '2',
             used: 'the replication of logs is 1',
-            change: ['--log-replication=2'],
           },
-          commands: ['restatectl config set {change}'],
+          commands: [
+            'restate-preflight check health/survives-node-loss',
+            'restate-preflight explain provisioning/replication-applied',
+          ],
         },
       ],
     },
@@ -85,14 +86,14 @@ checkTester(replicationApplied, {
       ],
     },
     {
-      name: 'more copies than there are log servers, without advising to stop all writes',
+      name: 'more copies than there are log servers',
       snapshot: keeping(2, 2, '4'),
-      findings: [{ message: 'ignored', targets: ['cluster', 'N2', 'N3'], commands: [] }],
+      findings: [{ message: 'ignored', targets: ['cluster', 'N2', 'N3'] }],
     },
     {
       name: 'copies in several zones although the nodes have no location',
       snapshot: keeping(2, 2, '{zone: 2, node: 3}'),
-      findings: [{ message: 'ignored', targets: ['cluster', 'N2', 'N3'], commands: [] }],
+      findings: [{ message: 'ignored', targets: ['cluster', 'N2', 'N3'] }],
     },
   ],
   unknown: [

@@ -1,10 +1,9 @@
-import { canStoreLogs, defineCheck, facts, list, restatectl } from '@restate-preflight/core'
+import { defineCheck, facts, list, preflight } from '@restate-preflight/core'
 import { versionsWith } from '@restate-preflight/core/helpers'
 import {
   formatReplication,
   locationScopes,
   type LocationScope,
-  type NodesConfiguration,
   type ReplicationProperty,
 } from '@restate-preflight/core/model'
 
@@ -16,7 +15,6 @@ export const replicationApplied = defineCheck({
   facts: {
     logs: facts.logs,
     table: facts.partitionTable,
-    register: facts.nodesConfiguration,
     settings: facts.settings,
   },
   absence: { handled: ['settings'] },
@@ -32,14 +30,17 @@ export const replicationApplied = defineCheck({
         'The setting only applies to new clusters. This cluster tolerates fewer failures than its settings suggest.',
       fix: [
         {
-          text: 'Change the replication of logs and partitions:',
-          command: restatectl('config', 'set', '{change}'),
+          text: 'To see whether the cluster needs more copies, and how to add them:',
+          command: preflight('check', 'health/survives-node-loss'),
+        },
+        {
+          text: 'If it has enough copies, lower `default-replication`. For more than two copies, or for zones, see:',
+          command: preflight('explain', 'provisioning/replication-applied'),
         },
       ],
     },
   },
   run({ target, facts, available, missing, report, unknown }) {
-    const { register } = facts
     const { defaultProvider } = facts.logs
     const inUse: readonly Copies[] = [
       {
@@ -61,16 +62,7 @@ export const replicationApplied = defineCheck({
       const weaker = inUse.filter(({ copies }) => isWeaker(copies, wanted))
       const used = list(weaker.map(({ of, copies }) => `the replication of ${of} is ${textOf(copies)}`))
       const targets = [target, ...nodes.map((id) => ({ kind: 'node' as const, id }))]
-      const raised = weaker.map(({ of, copies }) => ({ of, copies: strongestOf([wanted, copies]) }))
-      return report(
-        'ignored',
-        { nodes, wanted: first.wanted, used, change: flagsFor(raised) },
-        {
-          targets,
-          magnitude: nodes.length,
-          ...(raised.every((each) => hasSpareServer(register, each)) ? {} : { fix: addServers }),
-        },
-      )
+      return report('ignored', { nodes, wanted: first.wanted, used }, { targets, magnitude: nodes.length })
     }
     const [unread] = missing('settings').values()
     if (unread !== undefined) return unknown(unread)
@@ -85,30 +77,10 @@ const copiesOver = (replication: ReplicationProperty, scope: LocationScope): num
 const isWeaker = (replication: ReplicationProperty, than: ReplicationProperty): boolean =>
   locationScopes.some((scope) => copiesOver(replication, scope) < copiesOver(than, scope))
 
-/** The smallest replication that is not weaker than any of these. */
-const strongestOf = (replications: readonly ReplicationProperty[]): ReplicationProperty => {
-  const copiesFor = (scope: LocationScope) => Math.max(...replications.map((each) => copiesOver(each, scope)))
-  return Object.fromEntries(
-    locationScopes.flatMap((scope, index) => {
-      const wider = locationScopes[index + 1]
-      const copies = copiesFor(scope)
-      return copies > (wider === undefined ? 1 : copiesFor(wider)) ? [[scope, copies]] : []
-    }),
-  )
-}
-
 interface Copies {
   readonly of: 'logs' | 'partitions'
   readonly copies: ReplicationProperty
 }
-
-/** Whether logs can be written with these copies even while one log server is down. */
-const hasSpareServer = (register: NodesConfiguration, { of, copies }: Copies): boolean =>
-  of === 'partitions' || canStoreLogs(register, { ...copies, node: copiesOver(copies, 'node') + 1 })
-
-/** The flags of `restatectl config set` that change only these. */
-const flagsFor = (raised: readonly Copies[]): readonly string[] =>
-  raised.map(({ of, copies }) => `--${of === 'logs' ? 'log' : 'partition'}-replication=${textOf(copies)}`)
 
 /** As in the setting: `2` or `{zone: 2, node: 3}`. */
 const textOf = (replication: ReplicationProperty): string =>
@@ -119,6 +91,3 @@ const replicationIn = (setting: string): ReplicationProperty =>
   Object.fromEntries(
     [...setting.matchAll(/(?:(\w+): *)?(\d+)/g)].map(([, scope = 'node', copies]) => [scope, Number(copies)]),
   )
-
-const addServers =
-  'Add log servers first: for the replication {wanted}, there must be one more than copies. If it names zones or regions, each log server also needs a `location`. Then run the check again to get the next step. If you do not need so many copies, lower `default-replication`.'
