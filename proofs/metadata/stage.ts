@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto'
 import { rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { failed, type LocalCluster, type LocalNode } from '@restate-preflight/local-cluster'
@@ -8,7 +7,7 @@ import {
   serveCounter,
   snapshotSettings,
   startObjectStore,
-  within,
+  Tally,
 } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
 
@@ -30,37 +29,18 @@ export class Stage implements AsyncDisposable {
   readonly folder: string
   readonly #services = new AsyncDisposableStack()
   readonly #etcd: EtcdServer | undefined
-  #counts: ReadonlyMap<string, number> = new Map(objects.map((object) => [object, 0]))
+  readonly #tally = new Tally(objects)
 
   constructor(cluster: LocalCluster, folder: string, etcd?: EtcdServer) {
     this.#etcd = etcd
+    this.#tally.counts = new Map(objects.map((object) => [object, 0]))
     this.cluster = cluster
     this.folder = folder
   }
 
   /** Adds 1 to each counter. Returns what went wrong for the callers; null if nothing did. */
-  async call(timeoutMs = patienceMs): Promise<string | null> {
-    const { nodes } = this.cluster
-    const before = this.#counts
-    const round = randomUUID()
-    const counts = new Map<string, number>()
-    const exited = () => nodes.filter(({ running }) => !running).map(({ name }) => name)
-    const callOpen = async (object: string, index: number): Promise<void> => {
-      const node = nodes[index % nodes.length]
-      const count = node === undefined || counts.has(object) ? null : await add(node, object, round)
-      if (count !== null) counts.set(object, count)
-    }
-    await within(timeoutMs, async () => {
-      await Promise.all(objects.map(callOpen))
-      return counts.size === objects.length || exited().length > 0
-    })
-    this.#counts = counts
-    if (exited().length > 0) return `${exited().join(', ')} exited`
-    for (const [object, count] of counts) {
-      const last = before.get(object)
-      if (last !== undefined && count !== last + 1) return `a counter is ${count} instead of ${last + 1}`
-    }
-    return counts.size < objects.length ? `${objects.length - counts.size} calls fail or hang` : null
+  call(timeoutMs = patienceMs): Promise<string | null> {
+    return this.#tally.call(this.cluster.nodes, timeoutMs)
   }
 
   /** Calls a cluster that has to be healthy. */
@@ -76,7 +56,7 @@ export class Stage implements AsyncDisposable {
     await Promise.all(this.cluster.nodes.map((node) => copy(diskOf(node), this.#copyOf(node, name))))
     const restoreEtcd = await this.#etcd?.backUp()
     await Promise.all(running.map((node) => node.resume()))
-    return { name, counts: this.#counts, restoreEtcd }
+    return { name, counts: this.#tally.counts, restoreEtcd }
   }
 
   /** Kills all nodes and starts them again, from an image if one is given. `call` shows whether that worked. */
@@ -86,7 +66,7 @@ export class Stage implements AsyncDisposable {
     if (image !== undefined) {
       await Promise.all(nodes.map((node) => copy(this.#copyOf(node, image.name), diskOf(node))))
       await image.restoreEtcd?.()
-      this.#counts = image.counts
+      this.#tally.counts = image.counts
     }
     await Promise.allSettled(nodes.map((node) => node.start({ timeoutMs: patienceMs })))
   }
@@ -148,21 +128,6 @@ export class Stage implements AsyncDisposable {
 
   #copyOf(node: LocalNode, image: string): string {
     return join(this.folder, 'images', `${image}-${node.name}`)
-  }
-}
-
-/** The idempotency key makes a repeated call count once. */
-const add = async ({ ingressUrl }: LocalNode, object: string, round: string): Promise<number | null> => {
-  try {
-    const response = await fetch(`${ingressUrl}/Counter/${object}/add`, {
-      method: 'POST',
-      headers: { 'idempotency-key': round },
-      signal: AbortSignal.timeout(2_000),
-    })
-    const text = await response.text()
-    return response.ok ? Number(text) : null
-  } catch {
-    return null
   }
 }
 

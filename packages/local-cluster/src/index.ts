@@ -1,7 +1,16 @@
 export { selectedDriver } from './driver.ts'
 export { startClusterAnywhere } from './start-anywhere.ts'
 export { startCluster } from './start-cluster.ts'
-export type { LocalCluster, LocalNode, NodeOptions, NodeRole, StartOptions, DriverName } from './types.ts'
+export type {
+  LocalCluster,
+  LocalNode,
+  NodeOptions,
+  NodeRole,
+  LocalClusterOptions,
+  ProvisionOptions,
+  StartOptions,
+  DriverName,
+} from './types.ts'
 export { defaultVersion, serverVersions, type ServerVersion } from './versions.ts'
 export { createAuthority, type CertificateOptions } from './certificates.ts'
 export { findFreePorts } from './free-ports.ts'

@@ -132,6 +132,8 @@ export interface StartOptions {
   readonly version?: RunnableVersion
   /** RESTATE_* settings for this start only, for example a wrong address (processes driver only; the containers driver throws). */
   readonly env?: Readonly<Record<string, string>>
+  /** Whether to use the `env` of the last start again. Default false. */
+  readonly keepsEnv?: boolean
 }
 
 export interface LocalNode {

@@ -8,10 +8,12 @@ export { type EtcdServer, startEtcd } from './etcd.ts'
 export { listen } from './listen.ts'
 export { type ObjectStore, startObjectStore, snapshotSettings } from './object-store.ts'
 export { whyNoOwnNetwork, enterOwnNetwork, unshare } from './own-network.ts'
+export { findKeyIn } from './partitions.ts'
 export { deleteMetadata } from '../raw-metadata.ts'
 export { startReceiver } from './receiver.ts'
 export { type Relay, startRelay } from './relay.ts'
 export { skippedFor } from '../skip.ts'
+export { Tally } from './tally.ts'
 export { within, untilNoComplaint, until } from './until.ts'
 export {
   type Call,

@@ -26,3 +26,9 @@ const swapped = (word: bigint): bigint => {
 /** Each partition has an equal part of the hash range. */
 export const partitionOf = (key: string, partitions: number): number =>
   Number((partitionKeyOf(key) * BigInt(partitions)) >> 64n)
+
+/** A key in this partition. The prefix needs 6 to 10 characters. */
+export const findKeyIn = (partition: number, partitions: number, prefix: string): string => {
+  for (let index = 0; ; index++)
+    if (partitionOf(`${prefix}-${index}`, partitions) === partition) return `${prefix}-${index}`
+}

@@ -39,6 +39,7 @@ export class ProcessNode implements DriverNode {
   readonly #parts: ProcessNodeParts
   #child: ChildProcess | undefined
   #paused = false
+  #env: StartOptions['env']
   #version: RunnableVersion
 
   constructor(parts: ProcessNodeParts) {
@@ -72,7 +73,8 @@ export class ProcessNode implements DriverNode {
     this.#parts.signal.throwIfAborted()
     if (this.running) throw new Error(`node ${this.name} runs already`)
     this.#version = options.version ?? this.#version
-    const child = this.#spawn(options.env)
+    if (options.keepsEnv !== true) this.#env = options.env
+    const child = this.#spawn(this.#env)
     this.#child = child
     this.#paused = false
     await waitForHealth({
