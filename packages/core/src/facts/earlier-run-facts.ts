@@ -25,8 +25,10 @@ export interface EarlierSnapshot {
   /** The furthest stage of the lifecycle up to then, over all earlier snapshots. */
   readonly reached: Stage
   readonly fingerprint: U64 | null
-  /** The cluster that another one has replaced within the last day, and when it was last seen. */
-  readonly replaced?: { readonly fingerprint: U64; readonly seenAt: Instant } | undefined
+  /** The cluster that another one has replaced, and when it was last seen. It is kept for a day after `reportedAt`. */
+  readonly replaced?:
+    | { readonly fingerprint: U64; readonly seenAt: Instant; readonly reportedAt?: Instant | undefined }
+    | undefined
   readonly nodes: readonly {
     readonly key: string
     readonly address: string
@@ -38,12 +40,14 @@ export interface EarlierSnapshot {
   readonly metadata?: EarlierMetadata
   /** The edits of the metadata up to the current snapshot that are not undone, the oldest first; missing in snapshots of older versions. */
   readonly edits?: readonly MetadataEdit[]
-  /** What the metadata has lost while all nodes started again, the newest first. Each is kept for a day. */
+  /** What the metadata has lost while all nodes started again, the newest first. Each is kept for a day after its first report. */
   readonly setbacks?: readonly Setback[]
   /** The recent terms of the metadata store, the oldest first; missing in snapshots of older versions. */
   readonly terms?: readonly TermSample[]
-  /** The services in the last run that saw any. Missing if none did, or if the cluster has had none for a day. */
+  /** The services in the last run that saw any. Missing if none did, or if their loss was reported a day ago. */
   readonly services?: EarlierServices | undefined
+  /** The losses that the run of the current snapshot has reported. Set once it has ended; missing in snapshots of older versions. */
+  readonly reported?: { readonly setbacks: boolean; readonly replaced: boolean; readonly services: boolean }
 }
 
 /** A change of a metadata key that Restate never makes itself. */
@@ -89,6 +93,8 @@ export interface Setback {
   /** Whether the values are older than `seenAt`, because an older version has recorded them without a time. */
   readonly isOlder?: true
   readonly noticedAt: Instant
+  /** The first earlier run that has reported it. */
+  readonly reportedAt?: Instant | undefined
   /** The keys with a lower version. 0 is a missing key. */
   readonly fallen: readonly { readonly key: string; readonly before: number; readonly after: number }[]
   /** The other keys with changes that Restate never makes, and the first of these changes. */
@@ -98,8 +104,10 @@ export interface Setback {
     readonly after: number
     readonly changes: readonly MetadataChange[]
   }[]
-  /** The deployments that are no longer registered, if both runs have read them. */
+  /** The deployments that are no longer registered, as far as they were read. */
   readonly deployments: readonly Pick<Deployment, 'address' | 'services'>[]
+  /** The deployments from before the loss, until a run has read which of them are left. */
+  readonly earlierDeployments?: EarlierMetadata['deployments']
 }
 
 /** A decoded metadata value by kind. */
@@ -117,6 +125,8 @@ export interface EarlierServices {
   readonly example: string
   /** Their highest number in the week before, and when it was last seen. */
   readonly peak: { readonly count: number; readonly seenAt: Instant }
+  /** The first earlier run that has reported their loss. */
+  readonly reportedAt?: Instant | undefined
 }
 
 /** The parts of the metadata that are compared with a later snapshot, if they were ever read. */
@@ -127,6 +137,8 @@ export interface EarlierMetadata {
   readonly sightings?: readonly { readonly keys: readonly string[]; readonly witnesses: Witnesses }[]
   /** When these versions were first seen, for the keys that nodes cache; missing in snapshots of older versions. */
   readonly firstSeenAt?: { readonly [key: string]: Instant }
+  /** The deployments that were registered with these versions, or seen since; missing in snapshots of older versions. */
+  readonly deployments?: readonly Pick<Deployment, 'id' | 'address' | 'services'>[] | undefined
   /** All features that `nodes_config` has had; null if it never contained a list of features. */
   readonly features: readonly string[] | null
   /** The policies of partitions, by partition ID. */
@@ -141,8 +153,16 @@ export interface PartitionPolicies {
 
 /** What earlier runs of the same cluster have recorded. */
 export interface RecordedHistory {
-  /** The last 24 hours of each node, by node ID. */
-  readonly nodes: { readonly [node: string]: { readonly restarts: number; readonly outages: number } }
+  /** The last 24 hours of each node, by node ID. `restartsInHour` are known to be from the last hour, and are missing if there are none. */
+  readonly nodes: {
+    readonly [node: string]: {
+      readonly restarts: number
+      readonly outages: number
+      readonly restartsInHour?: number
+    }
+  }
+  /** How often the whole cluster stopped answering in the last 24 hours; missing in snapshots of older versions. */
+  readonly lostContacts?: number
   /** Leader elections of the metadata store; null if unknown. */
   readonly elections: DailyCount | null
   /** Leader changes of all partitions together; null if unknown. */
