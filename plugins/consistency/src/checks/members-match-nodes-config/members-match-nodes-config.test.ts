@@ -79,6 +79,7 @@ checkTester(membersMatchNodesConfig, {
     },
   ],
   unknown: [
+    { name: 'a state of a newer Restate', snapshot: registeredAs({ 2: 'unknown' }), targets: ['cluster'] },
     {
       name: 'a cluster whose members do not answer',
       snapshot: clusterBuilder({ nodes: 1 }).down('N1'),

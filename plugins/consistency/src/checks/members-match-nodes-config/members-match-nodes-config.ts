@@ -4,12 +4,17 @@ import {
   facts,
   hasExternalMetadataStore,
   nodeKey,
-  restatectl,
+  preflight,
   whyNotAsked,
   type Target,
 } from '@restate-preflight/core'
 import { newestRaftConfiguration } from '@restate-preflight/core/helpers'
 import { isMetadataMember } from '@restate-preflight/core/model'
+
+const correctIfLasting = {
+  text: 'If this lasts, see how to correct it:',
+  command: preflight('explain', 'consistency/members-match-nodes-config'),
+} as const
 
 export const membersMatchNodesConfig = defineCheck({
   id: 'consistency/members-match-nodes-config',
@@ -24,12 +29,7 @@ export const membersMatchNodesConfig = defineCheck({
       summary: '{nodes} {nodes|is|are} missing from the metadata store',
       details: 'Members of the metadata store: {members}. nodes_config also has {nodes}.',
       impact: 'The metadata store tolerates fewer failures than nodes_config suggests.',
-      fix: [
-        {
-          text: 'Add {nodes|the node|the nodes} to the metadata store:',
-          command: restatectl('metadata-server', 'add-node', '{nodes}'),
-        },
-      ],
+      fix: [correctIfLasting],
     },
     'role-missing': {
       summary:
@@ -52,17 +52,7 @@ export const membersMatchNodesConfig = defineCheck({
         'Members of the metadata store: {members}. nodes_config does not have {nodes} as {nodes|a member|members}.',
       impact:
         '{nodes} {nodes|counts|count} toward the quorum, but {nodes|looks|look} safe to stop or remove.',
-      fix: [
-        'Do not stop {nodes} yet.',
-        {
-          text: 'Remove {nodes|it|them} from the metadata store:',
-          command: restatectl('metadata-server', 'remove-node', '{nodes}'),
-        },
-        {
-          text: 'If {nodes|it|they} should stay {nodes|a member|members}, add {nodes|it|them} again after that:',
-          command: restatectl('metadata-server', 'add-node', '{nodes}'),
-        },
-      ],
+      fix: ['Do not stop {nodes} yet.', correctIfLasting],
     },
   },
   run({ available, missing, facts, report, unknown, notApplicable }) {
@@ -71,6 +61,8 @@ export const membersMatchNodesConfig = defineCheck({
     const newest = newestRaftConfiguration(available('servers'))
     if (newest === undefined)
       return unknown(whyNotAsked(missing('servers'), 'no member of the metadata store could be read'))
+    if (register.nodes.some(({ metadataServerState }) => metadataServerState === 'unknown'))
+      return unknown('a metadata server has a state that this restate-preflight does not know')
     const inRaft = Object.keys(newest.members).map(Number)
     const registered = register.nodes.filter(isMetadataMember).map(({ id }) => id)
     const withoutRole = register.nodes
