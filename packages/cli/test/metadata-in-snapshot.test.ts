@@ -65,3 +65,23 @@ it.each(['bifrost_config', 'other_key'])('does not call %s absent if its value w
     error: { code: 'RP6003', actions: [{ text: expect.stringContaining('without --from') }] },
   })
 })
+
+it.for([
+  ['unsupported', undefined],
+  ['too-large', 'RP5010'],
+] as const)('shows the version of a registry that was not unpacked: %s', ([notUnpacked, code]) => {
+  const stored = {
+    version: 3,
+    bodyVersion: 3,
+    bytes: 90,
+    codec: 8,
+    digest: null,
+    failure: null,
+    unknownFields: [],
+  }
+  const snapshot = clusterBuilder()
+    .set(facts.stored, { ...stored, notUnpacked }, 'schema_registry')
+    .build()
+  const { summary, error } = getReportOf(snapshot, 'schema_registry')
+  expect([summary?.version, summary?.codecName, error?.code]).toEqual([3, 'zstdBilrost', code])
+})

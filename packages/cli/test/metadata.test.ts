@@ -309,3 +309,18 @@ describe('the exit code of a read', () => {
     expect(getExitCode(report(code === null ? null : errorRecord(code)))).toBe(exitCode)
   })
 })
+
+it.for([
+  ['the same version', {}, []],
+  ['a newer version', { version: 4, bodyVersion: 4 }, ['version', 'codec', 'size']],
+  ['damage', { failure: { offset: 1, path: '$', reason: 'cut off' } }, ['codec', 'body', 'size']],
+] as const)('compares a registry with a compressed copy that has %s', ([, own, expected]) => {
+  const copy = { ...content(3, 'x'), codec: 8, bytes: 7, object: null, ...own }
+  const { changes, compressed } = diffReport(
+    { name: 'N1', ...place({ schema_registry: content(3, 'x') }) },
+    { name: 'N2', ...place({ schema_registry: copy }) },
+    null,
+  )
+  expect(changes.map(({ what }) => what)).toEqual(expected)
+  expect(compressed).toMatchObject([{ before: { codec: 2, bytes: 10 }, after: { codec: 8, bytes: 7 } }])
+})

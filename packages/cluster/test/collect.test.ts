@@ -43,6 +43,7 @@ describe('a healthy cluster', () => {
         pp_epoch_0: 'ok',
         pp_epoch_1: 'ok',
       },
+      'metadata.lost-registry-codecs': { cluster: 'ok' },
       'metadata.stored-after': { cluster: 'ok' },
       'metadata.store-health': { cluster: 'ok' },
       'partitions.crashing-replicas': { cluster: 'ok' },

@@ -39,6 +39,7 @@ describe('a real cluster', () => {
       'metadata.partition-table': { cluster: 'RP4001' },
       'metadata.logs': { cluster: 'RP4001' },
       'metadata.stored': Object.fromEntries(wellKnownKeys.map((key) => [key, 'RP4001'])),
+      'metadata.lost-registry-codecs': { cluster: 'RP4001' },
       'metadata.stored-after': { cluster: 'RP4001' },
     })
     expect(lifecycleOf(snapshot).state).toBe('unprovisioned')

@@ -25,6 +25,7 @@ describe('an unprovisioned cluster', () => {
       'partitions.crashing-replicas': { cluster: 'RP4001' },
       'metadata.write-counts': { cluster: 'RP4001' },
       'node.clock': { [address]: 'ok' },
+      'metadata.lost-registry-codecs': { cluster: 'RP4001' },
       'metadata.stored-after': { cluster: 'RP4001' },
       'metadata.nodes-config': { cluster: 'RP4001' },
       'metadata.partition-table': { cluster: 'RP4001' },

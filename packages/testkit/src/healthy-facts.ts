@@ -74,6 +74,7 @@ export const healthyFacts = ({
     epoch: byPartition((id) => epochMetadata(id, ids)),
     trimPoint: byPartition(() => '0'),
     storedAfter: ofCluster({ nodes_config: 5, partition_table: 5, bifrost_config: 5, schema_registry: null }),
+    lostRegistryCodecs: ofCluster([]),
     nodesConfiguration: ofCluster(nodesConfiguration(ids, names, version)),
     partitionTable: ofCluster(partitionTable(partitions, ids)),
     logs: ofCluster(logs(partitions, ids)),

@@ -21,6 +21,9 @@ export const checkAgain = {
 export const correctByHand = (check: string) =>
   ({ text: 'To learn how to correct the value:', command: preflight('explain', check) }) as const
 
+/** Shows the stored value of `{key}`. restatectl would print the secrets of a registry, and fails if it is compressed. */
+export const showKey = preflight('metadata', 'get', '{key}')
+
 /** One step of a JSON patch (RFC 6902). */
 export interface PatchOperation {
   readonly op: 'add' | 'remove'
@@ -85,6 +88,27 @@ export const writeBack = (key: CachedKey, cached: number, stored: number): Actio
     input,
     outputFile: '/dev/null',
   })
+}
+
+/** For a registry that cannot be written back. Saves the newest version that a node has. */
+export const saveRegistry = (
+  nodes: readonly NodeEntry[],
+  idents: ReadonlyMap<string, Ident>,
+): readonly ActionText[] => {
+  const [newest] = [...idents]
+    .filter(([node]) => nodes.some(({ key, registered }) => registered && key === node))
+    .map(([node, ident]) => ({ node, version: cachedVersion(ident, 'schema_registry') }))
+    .toSorted((a, b) => b.version - a.version)
+  if (newest === undefined) return []
+  const { node, version } = newest
+  const output = ['-o', `raw=schema_registry-${version}.bin`, '--no-redact']
+  return [
+    {
+      text: 'Save schema_registry from the memory of a node. The file contains the credentials of your deployments:',
+      command: preflight('metadata', 'get', 'schema_registry', '--at', 'cached', '--node', node, ...output),
+    },
+    `restatectl cannot write a compressed registry. Ask the Restate team for help to store this file as version ${version}. Until then, do not register or change any service.`,
+  ]
 }
 
 const write = (text: string, key: string, command: Command): ActionText => ({

@@ -17,7 +17,7 @@ import type { Collected } from '../collect/collected.ts'
 import type { NodeReplies, Route } from '../collect/contact.ts'
 import { bodyOf } from '../collect/decoding.ts'
 import { mostTelling, type StoreRead } from '../collect/read-through-any.ts'
-import type { Reply } from '../transport/reply.ts'
+import { mapReply, type Reply } from '../transport/reply.ts'
 import { digestOf, factOfReply, notRead, unavailable, undecodable } from './fact-of-reply.ts'
 import { newest, type SnapshotMembers } from './members.ts'
 import { writeCountsFact } from './write-counts.ts'
@@ -83,6 +83,8 @@ export const putClusterFacts = (collected: AllCollected, membership: SnapshotMem
   if (after !== undefined) {
     const failed = after.via === null && nodes?.reply.ok === false ? nodes.reply : after.reply
     wanted(facts.storedAfter, 'cluster', factOfReply(failed, keyOf(after.via, membership)))
+    const codecs = mapReply(failed, () => collected.lostRegistryCodecs)
+    wanted(facts.lostRegistryCodecs, 'cluster', factOfReply(codecs, null))
   }
 }
 

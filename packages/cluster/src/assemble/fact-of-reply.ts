@@ -39,6 +39,7 @@ export const digestOf = <T extends { readonly version: number }>({
   unknownFields: body.ok ? body.unknownFields : [],
   ...(body.ok && body.refusal && { refusal: body.refusal }),
   ...(body.ok && body.order && { order: body.order }),
+  ...(!body.ok && body.notUnpacked && { bodyVersion: version, failure: null, notUnpacked: body.notUnpacked }),
 })
 
 export const undecodable = (what: string, { path, offset, reason }: DecodeFailure): ErrorRecord =>

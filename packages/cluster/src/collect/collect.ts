@@ -19,6 +19,7 @@ import { contactGiven, contactPeer, contactRegistered, isDiscovered } from './ro
 import { createChanges, createTaskGroup } from './signals.ts'
 import { readClocks } from './clocks.ts'
 import { readIngressCounts } from './ingress-counts.ts'
+import { readLostRegistryCodecs } from './lost-registry.ts'
 import { completeMetrics } from './metrics.ts'
 import { readNames } from './names.ts'
 import { findOutOfReach } from './out-of-reach.ts'
@@ -137,6 +138,10 @@ export const collect = async (context: CollectContext): Promise<AllCollected> =>
         membership.members.flatMap(({ contact }) => contact ?? []),
       ),
   ])
+  const lostRegistryCodecs =
+    versionsAfter !== undefined && plan.wants(facts.lostRegistryCodecs)
+      ? await readLostRegistryCodecs(collection, membership.own, versionsAfter.reply)
+      : []
   signal.removeEventListener('abort', changes.notify)
 
   return {
@@ -154,6 +159,7 @@ export const collect = async (context: CollectContext): Promise<AllCollected> =>
     later,
     epochs: epochs.reads,
     versionsAfter,
+    lostRegistryCodecs,
     throughAdmin,
     storeHealth,
     ingressCounts,

@@ -35,6 +35,7 @@ export interface Collected {
   readonly later: ReadonlyMap<LaterKey, StoreRead<MetadataValue<Versioned> | null>>
   readonly epochs: ReadonlyMap<number, StoreRead<MetadataValue<EpochMetadata> | null>>
   readonly versionsAfter: StoreRead<StoredVersions> | undefined
+  readonly lostRegistryCodecs: readonly (number | null)[]
   readonly storeHealth: StoreHealth
   /** See `NodesConfiguration.hasMovedOut`. */
   readonly hasMovedOut: boolean

@@ -2,11 +2,13 @@ import { createHash } from 'node:crypto'
 import type { MetadataValue } from '@restate-preflight/core/model'
 import { createDecoders } from '@restate-preflight/wire'
 import { fitsInMemory } from '../memory.ts'
+import { unpack } from '../metadata/unpack.ts'
 
 /** Caches and store use the same digest, so that equal values can be recognized. */
 const fresh = createDecoders({
   digest: (canonical) => createHash('sha256').update(canonical).digest('hex'),
   fitsInMemory,
+  unpack,
 })
 
 /** The caches and the store usually contain the same bytes, which are decoded only once. */

@@ -66,7 +66,7 @@ export const planFor = (needs: ReadonlySet<string> | undefined, withoutEpochs = 
     ],
     laterKeys: stored ? laterKeys : [],
     epochs,
-    versionsAfter: wants(facts.storedAfter),
+    versionsAfter: wants(facts.storedAfter) || wants(facts.lostRegistryCodecs),
     advertised: wants(facts.advertised),
   }
 }

@@ -1,12 +1,13 @@
 import { isCachedKey } from '@restate-preflight/core/helpers'
-import { type Decoded, parseEpochKey } from '@restate-preflight/core/model'
+import { codecs, type Decoded, parseEpochKey } from '@restate-preflight/core/model'
 import {
   bodyVersionOf,
   type MetadataContent,
   type MetadataObject,
   modifiedAtOf,
 } from '@restate-preflight/core/host'
-import { codecName, decodeMetadataValue, type DecodedValue } from '@restate-preflight/wire'
+import { codecName, decodeMetadataValue, type DecodedValue, toCachedValue } from '@restate-preflight/wire'
+import { digestOf } from '../assemble/fact-of-reply.ts'
 import { decoders } from '../collect/decoding.ts'
 import { fitsInMemory } from '../memory.ts'
 
@@ -20,6 +21,7 @@ export const contentOf = (
   version: number | undefined,
   secrets: Secrets = 'hide',
 ): MetadataContent => {
+  if (key === 'schema_registry' && bytes[0] === codecs.zstdBilrost) return summarizeCompressed(bytes, version)
   const { codec, body } = decode(key, bytes, secrets)
   const bodyVersion = body.ok ? bodyVersionOf(body.value) : null
   return {
@@ -37,6 +39,18 @@ export const contentOf = (
 }
 
 type Secrets = 'hide' | 'keep'
+
+/** Only the version of a compressed registry is decoded, so it has no object to show or compare. */
+const summarizeCompressed = (bytes: Uint8Array, version: number | undefined): MetadataContent => {
+  const value = toCachedValue(bytes, decoders.schemaVersion)
+  return {
+    ...digestOf({ ...value, version: version ?? value.version }),
+    codecName: codecName(codecs.zstdBilrost),
+    modifiedAt: null,
+    digest: null,
+    object: null,
+  }
+}
 
 const decode = (key: string, bytes: Uint8Array, secrets: Secrets): DecodedValue<MetadataObject> => {
   switch (isCachedKey(key) ? key : parseEpochKey(key) !== null ? 'epoch' : 'plain') {

@@ -1,5 +1,5 @@
 import { errorRecord, type ErrorRecord, factOf, facts, nodeKey, type Snapshot } from '@restate-preflight/core'
-import { isCachedKey } from '@restate-preflight/core/helpers'
+import { cachedVersion, isCachedKey } from '@restate-preflight/core/helpers'
 import {
   formatNodeId,
   plainAddress,
@@ -113,7 +113,12 @@ export const readerOf = (
         return readOf({ key, at }, node, await readStored(contact.direct, key, call))
       case 'cached': {
         if (!isCachedKey(key)) throw new Error(`nodes do not cache ${key}`)
-        return readOf({ key, at }, node, await readCached(contact, key, call))
+        const read = readOf({ key, at }, node, await readCached(contact, key, call))
+        if (read.status !== 'present' || read.content.notUnpacked === undefined || node.ident === null)
+          return read
+        // A cache has no entry with a version, but the node reports it.
+        const version = cachedVersion(node.ident, key)
+        return { ...read, content: { ...read.content, version, bodyVersion: version } }
       }
     }
   }

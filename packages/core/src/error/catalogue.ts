@@ -76,6 +76,11 @@ export const errorCatalogue = define({
     meaning: 'The reply is not a valid message of this service.',
     fix: ['Check that the address belongs to a Restate node, and that its version is supported.'],
   },
+  RP5010: {
+    title: 'metadata value too large to unpack',
+    meaning: 'A compressed value exceeds the limit for its unpacked size. It may be intact.',
+    fix: ['Give restate-preflight more memory, or remove deployments that are no longer used.'],
+  },
   RP6001: {
     title: 'run timed out',
     meaning: 'The timeout for the whole run expired before this could be read.',

@@ -18,13 +18,13 @@ import {
   type Instant,
   type LogletTails,
   type Logs,
-  type MetadataKey,
   type MetadataServerView,
   type MetadataWrites,
   type NodeClock,
   type NodeMetrics,
   type NodesConfiguration,
   type NodeSettings,
+  type NotUnpacked,
   type PartitionTable,
   type Pods,
   type StoreHealth,
@@ -32,6 +32,7 @@ import {
   type WritesOfNode,
 } from '../model/index.ts'
 import { earlierRunFacts } from './earlier-run-facts.ts'
+import { lastRoundFacts } from './last-round-facts.ts'
 import { restarts } from './restarts-fact.ts'
 import { serviceFacts } from './service-facts.ts'
 import {
@@ -83,6 +84,8 @@ export interface MetadataDigest {
   readonly digest: string | null
   readonly failure: DecodeFailure | null
   readonly unknownFields: readonly string[]
+  /** Why a compressed value was not unpacked. `bodyVersion` then repeats `version`. */
+  readonly notUnpacked?: NotUnpacked
   /** Why the known versions of Restate cannot decode a value that restate-preflight can. */
   readonly refusal?: DecodeFailure
   /** The IDs of the nodes or logs in their stored order, which a JSON patch refers to. */
@@ -107,11 +110,7 @@ export interface BrokenLogLinks {
   readonly stalledLogs: readonly number[]
 }
 
-/** Versions of the cached keys, read from the store again at the end; null for a key that does not exist. */
-export type StoredVersions = { readonly [key in MetadataKey]: number | null } & {
-  /** Missing in snapshots of older versions. */
-  readonly schema_registry?: number | null
-}
+export type { StoredVersions } from './last-round-facts.ts'
 
 const briefDigest = (value: MetadataDigest) => ({
   version: value.version,
@@ -298,13 +297,7 @@ const readFacts = {
     reads: [reads.table, reads.logs, read('run', 2, sized(3_000), proxyGet), reads.epochs],
     brief: (value) => (value === null ? null : briefDigest(value)),
   }),
-  storedAfter: builtInFact<StoredVersions, 'cluster'>({
-    id: 'metadata.stored-after',
-    per: 'cluster',
-    summary: 'the versions in the metadata store after all nodes have reported theirs',
-    // Only if metadata has changed during the run.
-    reads: [rarely(read('run', 4, sized(40), 'MetadataProxySvc.GetVersion'))],
-  }),
+  ...lastRoundFacts,
   nodesConfiguration: builtInFact<NodesConfiguration, 'cluster'>({
     id: 'metadata.nodes-config',
     per: 'cluster',

@@ -15,7 +15,7 @@ export interface MetadataSummary extends Omit<MetadataDigest, 'refusal' | 'order
 
 /** A metadata value from one source, with its body. */
 export interface MetadataContent extends MetadataSummary {
-  /** Null if the bytes cannot be decoded. */
+  /** Null if the bytes cannot be decoded, or if only their version is. */
   readonly object: MetadataObject | null
 }
 

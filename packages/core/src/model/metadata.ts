@@ -11,6 +11,30 @@ export type LaterKey = (typeof laterKeys)[number]
 /** The key of a partition's epoch metadata. */
 export const epochKey = (partitionId: number): string => `pp_epoch_${partitionId}`
 
+/** The codec bytes of Restate (`crates/platform/src/storage.rs`). 4 is no longer used. */
+export const codecs = {
+  protobuf: 1,
+  flexbuffers: 2,
+  lengthPrefixedRaw: 3,
+  json: 5,
+  bilrost: 6,
+  custom: 7,
+  zstdBilrost: 8,
+} as const
+
+/** The encoding of a stored value, according to the first byte of its envelope. */
+export type CodecName = keyof typeof codecs
+
+const codecNames: ReadonlyMap<number, CodecName> = new Map(
+  (Object.keys(codecs) as CodecName[]).map((name) => [codecs[name], name]),
+)
+
+/** The name of a codec byte; null if it is unknown. */
+export const codecName = (codec: number): CodecName | null => codecNames.get(codec) ?? null
+
+/** Why a compressed value that may be intact was not unpacked: Node.js has no Zstandard, or the content exceeds the limit. */
+export type NotUnpacked = 'unsupported' | 'too-large'
+
 /** Why bytes could not be decoded. */
 export interface DecodeFailure {
   /** Offset in the stored bytes, including the envelope, where decoding stopped. */
@@ -34,7 +58,15 @@ export type Decoded<T> =
       /** The IDs of the nodes or logs in their stored order. */
       readonly order?: readonly number[]
     }
-  | { readonly ok: false; readonly failure: DecodeFailure }
+  | Undecoded
+
+/** The result for a value that was not decoded. */
+export interface Undecoded {
+  readonly ok: false
+  readonly failure: DecodeFailure
+  /** Set if the failure is a limit of the reader, and not damage. */
+  readonly notUnpacked?: NotUnpacked
+}
 
 /** A metadata value from one source. */
 export interface MetadataValue<T> {
@@ -43,7 +75,7 @@ export interface MetadataValue<T> {
    */
   readonly version: number | null
   readonly bytes: number
-  /** The codec byte: 1 protobuf, 2 flexbuffers, 3 raw, 5 JSON, 6 bilrost, 7 custom; null for an empty value. */
+  /** The codec byte, as in `codecs`; null for an empty value. */
   readonly codec: number | null
   readonly body: Decoded<T>
 }

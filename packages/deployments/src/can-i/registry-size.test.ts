@@ -13,6 +13,20 @@ const withRegistry = (bytes: number, store = 'replicated') =>
       { 'metadata-client.type': store, 'metadata-client.message-size-limit': '32 MiB' },
       'N1',
     )
+const withLargeManifest = (codec: number) =>
+  registering({
+    kind: 'new',
+    manifest: manifestOf(
+      cart(),
+      ...Array.from({ length: 500 }, (_, index) => ({ ...cart(), name: `Cart${index}` })),
+    ),
+  })
+    .set(facts.stored, { ...digest, bytes: 1_560_000, codec }, 'schema_registry')
+    .set(
+      facts.settings,
+      { 'metadata-client.type': 'etcd', 'metadata-client.message-size-limit': '32 MiB' },
+      'N1',
+    )
 const withVersions = (schema: number, stored: number) =>
   withRegistry(1_000)
     .change(facts.ident, (own) => ({ ...own, cachedVersions: { ...own.cachedVersions, schema } }), 'N1')
@@ -28,6 +42,8 @@ it.each<[string, ClusterBuilder, string]>([
     'yes nothing-breaks',
   ],
   ['proves a higher limit of etcd', withRegistry(2_000_000, 'etcd'), 'yes nothing-breaks'],
+  ['is compressed, and has room for the compressed manifest', withLargeManifest(8), 'yes nothing-breaks'],
+  ['is not compressed, and has no room for the same manifest', withLargeManifest(2), 'no registry-full'],
   ['has lost changes', withVersions(9, 7), 'no registry-lost'],
   ['has just changed', withVersions(9, 10), 'yes nothing-breaks'],
 ])('answers for a registry that %s', (_, cluster, expected) => {

@@ -1,5 +1,7 @@
+import { deflateRawSync } from 'node:zlib'
 import { facts, preflight, valueOf } from '@restate-preflight/core'
 import { bytesText, valueLimitIn } from '@restate-preflight/core/helpers'
+import { codecs } from '@restate-preflight/core/model'
 import type { RegisterSituation } from './register-situation.ts'
 import type { Objection } from './ruling.ts'
 
@@ -10,10 +12,12 @@ const overheadBytes = 1_000
 
 /** A dry run stores nothing, so it succeeds with a full registry. Only the nodes report the size and the limit. */
 export const registryFull = ({ snapshot, manifest, known }: RegisterSituation): readonly Objection[] => {
-  const bytes = valueOf(snapshot, facts.stored, 'schema_registry')?.bytes
+  const { bytes, codec } = valueOf(snapshot, facts.stored, 'schema_registry') ?? {}
   const limit = valueLimitIn(snapshot)
   if (bytes === undefined || limit === null || manifest === undefined || known !== undefined) return []
-  const added = JSON.stringify(manifest).length + overheadBytes
+  const text = JSON.stringify(manifest)
+  // Deflate is close enough to Zstandard for an estimate, and every Node.js has it.
+  const added = (codec === codecs.zstdBilrost ? deflateRawSync(text) : text).length + overheadBytes
   const [store, usable] =
     limit.source === 'restate' ? ['Restate', Math.floor(usableShare * limit.bytes)] : ['etcd', limit.bytes]
   if (bytes + added < usable) return []

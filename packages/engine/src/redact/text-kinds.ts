@@ -74,6 +74,7 @@ const kinds: Readonly<Record<string, TextKind>> = {
   'position.name': 'opaque',
   'position.resource': 'keep',
   format: 'keep',
+  notUnpacked: 'keep',
   status: 'keep',
   state: 'keep',
   reached: 'keep',

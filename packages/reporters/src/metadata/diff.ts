@@ -1,16 +1,16 @@
 import { changeText, type MetadataChange, type MetadataDiffReport } from '@restate-preflight/engine'
 import { counted, type NameOf, nodeNames } from '@restate-preflight/core'
-import { hanging, wrap } from '../pretty/layout.ts'
+import { hanging, wrap, wrapParts } from '../pretty/layout.ts'
 import { joinBlocks, pageOf } from '../pretty/page.ts'
 import { printable } from '../pretty/printable.ts'
 import type { ReporterOptions } from '../reporter.ts'
-import { readErrorLines } from './get.ts'
+import { readErrorLines, summaryParts } from './get.ts'
 
 /** The differences for people: by key, with one line each. */
 export const metadataDiffPretty = (original: MetadataDiffReport, options: ReporterOptions = {}): string => {
   const page = pageOf(options)
   const { style, width } = page
-  const { before, after, nodes, keys, changes, unread } = printable(original)
+  const { before, after, nodes, keys, changes, compressed = [], unread } = printable(original)
   const byKey = Map.groupBy(changes, ({ key }) => key)
   const errors = new Map(unread.map(({ error }) => [error.code, error]))
   const equal = keys.length - byKey.size
@@ -21,6 +21,11 @@ export const metadataDiffPretty = (original: MetadataDiffReport, options: Report
     ...[...byKey].map(([key, own]) => [
       style.strong(key),
       ...own.flatMap((change) => changeLines(change, width, nodeNames(nodes))),
+    ]),
+    ...compressed.map((one) => [
+      ...wrap(`${one.key} is compressed, so its content was not compared.`, width),
+      ...hanging('  from ', wrapParts(summaryParts(one.before), width - 7)),
+      ...hanging('  to   ', wrapParts(summaryParts(one.after), width - 7)),
     ]),
     ...[...errors.values()].map((error) => readErrorLines(page, error)),
     unread.length === 0

@@ -1,5 +1,5 @@
 import { compareText, nodeNames } from '@restate-preflight/core'
-import type { Json } from '@restate-preflight/core/model'
+import { codecs, type Json } from '@restate-preflight/core/model'
 import {
   actionsFor,
   type MetadataNode,
@@ -24,7 +24,7 @@ export const metadataGetPretty = (original: MetadataGetReport, options: Reporter
     error === null ? [] : readErrorLines(page, error),
     report.dump.map(page.style.faint),
     // The body keeps its line breaks, so it is escaped separately.
-    summary === null || summary.failure !== null ? [] : bodyLines(original.value),
+    summary === null || summary.failure !== null ? [] : bodyLines(page, summary, original.value),
     report.redacted
       ? wrap('Possible secrets are hidden. Use --no-redact to show them.', page.width).map(page.style.faint)
       : [],
@@ -32,7 +32,14 @@ export const metadataGetPretty = (original: MetadataGetReport, options: Reporter
 }
 
 /** JSON without control characters and changes of the writing direction. */
-const bodyLines = (value: Json): Block => escapeControls(JSON.stringify(value, null, 2)).split('\n')
+const bodyLines = ({ width }: Page, { codec }: MetadataSummary, value: Json): Block => {
+  if (codec === codecs.zstdBilrost)
+    return wrap(
+      'The content is compressed, and is not shown. To save it, add -o raw=FILE --no-redact.',
+      width,
+    )
+  return escapeControls(JSON.stringify(value, null, 2)).split('\n')
+}
 
 const atWords = {
   linearizable: 'from the store, through',
@@ -56,7 +63,8 @@ const nodeText = (node: MetadataNode): string =>
 const summaryLines = ({ width }: Page, summary: MetadataSummary): Block =>
   wrapParts(summaryParts(summary), width - 2).map((line) => `  ${line}`)
 
-const summaryParts = (summary: MetadataSummary): readonly string[] => {
+/** The version, the size, the codec and what is unusual, in a few words each. */
+export const summaryParts = (summary: MetadataSummary): readonly string[] => {
   const { version, bodyVersion, bytes, codec, codecName, modifiedAt, unknownFields, failure } = summary
   return [
     `version ${version ?? 'unknown'}`,
@@ -70,6 +78,7 @@ const summaryParts = (summary: MetadataSummary): readonly string[] => {
       ? []
       : [`unknown fields: ${unknownFields.toSorted(compareText).join(', ')}`]),
     ...(failure === null ? [] : ['cannot be decoded']),
+    ...(summary.notUnpacked === 'unsupported' ? ['not unpacked: this Node.js has no Zstandard'] : []),
   ]
 }
 

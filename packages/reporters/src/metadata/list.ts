@@ -36,6 +36,7 @@ export const metadataListPretty = (original: MetadataListReport, options: Report
 const stateOf = ({ summary, error }: MetadataListRow): string => {
   if (error !== null) return `unread (${error.code})`
   if (summary === null) return 'absent'
+  if (summary.notUnpacked !== undefined) return 'not unpacked'
   return summary.failure === null ? 'valid' : 'cannot be decoded'
 }
 

@@ -1,9 +1,9 @@
 import { mayHoldSecrets } from '@restate-preflight/core/host'
-import type { DecodeFailure, Json } from '@restate-preflight/core/model'
-import { codecName, type CodecName } from './envelope.ts'
+import { codecName, type CodecName, type Json, type Undecoded } from '@restate-preflight/core/model'
 import { openAny, openBilrost, openFlexbuffers, type Open } from './open-value.ts'
 import { flexToJson } from './plain.ts'
 import { ruleBookMessage } from './rule-book.ts'
+import { openSchemaRegistry, type Unpack } from './schema-registry.ts'
 import { hideSecrets } from './secrets.ts'
 
 /** The value of any key as JSON, for display. */
@@ -22,12 +22,13 @@ export interface MetadataJson {
          */
         readonly json: Json
       }
-    | { readonly ok: false; readonly failure: DecodeFailure }
+    | Undecoded
 }
 
 /**
  * Decodes the value of any metadata key. Never throws. Credentials in `schema_registry` and in unknown keys are hidden unless
- * `secrets` is `keep`. The result must then not be used in a report.
+ * `secrets` is `keep`. The result must then not be used in a report. A compressed `schema_registry` needs `unpack`, and only its
+ * version is returned.
  */
 export const decodeMetadataValue = (
   key: string,
@@ -35,10 +36,15 @@ export const decodeMetadataValue = (
   {
     secrets = 'hide',
     fitsInMemory,
-  }: { readonly secrets?: 'hide' | 'keep'; readonly fitsInMemory?: (bytes: number) => boolean } = {},
+    unpack,
+  }: {
+    readonly secrets?: 'hide' | 'keep'
+    readonly fitsInMemory?: (bytes: number) => boolean
+    readonly unpack?: Unpack
+  } = {},
 ): MetadataJson => {
   const codec = bytes[0] ?? null
-  const opened = openerOf(key)(bytes, fitsInMemory)
+  const opened = openerOf(key, unpack)(bytes, fitsInMemory)
   const isHiding = secrets === 'hide' && mayHoldSecrets(key)
   return {
     codec,
@@ -50,7 +56,8 @@ export const decodeMetadataValue = (
   }
 }
 
-const openerOf = (key: string): Open => {
+const openerOf = (key: string, unpack: Unpack | undefined): Open => {
   if (key === 'rule_book') return openBilrost(ruleBookMessage)
-  return key === 'schema_registry' || !mayHoldSecrets(key) ? openFlexbuffers : openAny
+  if (key === 'schema_registry') return openSchemaRegistry(unpack)
+  return mayHoldSecrets(key) ? openAny : openFlexbuffers
 }

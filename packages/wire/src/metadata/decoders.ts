@@ -17,6 +17,7 @@ import { openBilrost, openFlexbuffers, type Open, type OpenedValue } from './ope
 import { partitionTable } from './partition-table.ts'
 import { ruleBook, ruleBookMessage } from './rule-book.ts'
 import { u32 } from './scalars.ts'
+import { openSchemaRegistry, type Unpack } from './schema-registry.ts'
 
 /** A metadata value without the version that its source adds. */
 export interface DecodedValue<T> {
@@ -54,10 +55,12 @@ export interface Decoders {
 /**
  * The decoders of all metadata values. `digest` returns the SHA-256 of a text as UTF-8 in hex. It is a parameter because this package
  * does not use any platform API. A value is refused if `fitsInMemory` is false for the bytes that it would take.
+ * Without `unpack`, only the frame of a compressed `schema_registry` is checked.
  */
 export const createDecoders = (options: {
   readonly digest: (canonical: string) => string
   readonly fitsInMemory?: (bytes: number) => boolean
+  readonly unpack?: Unpack
 }): Decoders => {
   const decoder =
     <T>(read: Read<T>, open: Open = openFlexbuffers): Decode<T> =>
@@ -71,7 +74,7 @@ export const createDecoders = (options: {
     partitionTable: decoder(partitionTable),
     logs: decoder(logs),
     epochMetadata: decoder(epochMetadata),
-    schemaVersion: decoder(schemaVersion),
+    schemaVersion: decoder(schemaVersion, openSchemaRegistry(options.unpack)),
     ruleBook: decoder(ruleBook, openBilrost(ruleBookMessage)),
   }
 }

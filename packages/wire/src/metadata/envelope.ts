@@ -1,21 +1,4 @@
-import type { DecodeFailure } from '@restate-preflight/core/model'
-
-/** The codec bytes of Restate (`crates/platform/src/storage.rs`). 4 is no longer used. */
-export const codecs = {
-  protobuf: 1,
-  flexbuffers: 2,
-  lengthPrefixedRaw: 3,
-  json: 5,
-  bilrost: 6,
-  custom: 7,
-} as const
-
-/** The encoding of a stored value, according to the first byte of its envelope. */
-export type CodecName = keyof typeof codecs
-
-const codecNames: ReadonlyMap<number, CodecName> = new Map(
-  (Object.keys(codecs) as CodecName[]).map((name) => [codecs[name], name]),
-)
+import { codecName, codecs, type DecodeFailure } from '@restate-preflight/core/model'
 
 /** By default, servers reject messages of more than 32 MiB. */
 const maxBytes = 64 << 20
@@ -24,9 +7,6 @@ const maxBytes = 64 << 20
 export type Envelope =
   | { readonly ok: true; readonly payload: Uint8Array; readonly offset: number }
   | { readonly ok: false; readonly failure: DecodeFailure }
-
-/** The name of a codec byte; null if it is unknown. */
-export const codecName = (codec: number): CodecName | null => codecNames.get(codec) ?? null
 
 /** Reads the envelope of a metadata value that must be a flexbuffer. */
 export const openEnvelope = (bytes: Uint8Array): Envelope => openPayload(bytes, codecs.flexbuffers)

@@ -1,3 +1,4 @@
+import { codecs } from '@restate-preflight/core/model'
 import fc from 'fast-check'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -6,7 +7,6 @@ import { decoders } from '../../test/digest.ts'
 import { encodeFlexbuffers, envelop } from '../../test/flex-encoder.ts'
 import type { DecodedValue } from './decoders.ts'
 import { decodeMetadataValue, type MetadataJson } from './decode-metadata-value.ts'
-import { codecs } from './envelope.ts'
 import type { FlexValue } from './flex-value.ts'
 
 /** `npm run proof -- fuzz` sets another seed and more runs. */

@@ -1,4 +1,4 @@
-import { codecName, codecs } from './envelope.ts'
+import { codecName, codecs } from '@restate-preflight/core/model'
 
 /** A range of bytes in a metadata value, and its meaning. */
 export interface EnvelopeField {

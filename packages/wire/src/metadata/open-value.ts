@@ -1,8 +1,8 @@
 import { getTextEncoding } from '@bufbuild/protobuf/wire'
-import type { DecodeFailure } from '@restate-preflight/core/model'
+import { codecs, type Undecoded } from '@restate-preflight/core/model'
 import { decodeBilrost, type BilrostMessage } from './bilrost.ts'
 import { formatFlexPath, Mismatch } from './cursor.ts'
-import { codecs, openEnvelope, openPayload } from './envelope.ts'
+import { openEnvelope, openPayload } from './envelope.ts'
 import type { FlexPath, FlexValue } from './flex-value.ts'
 import { decodeFlexbuffers, type FitsInMemory, offsetOf } from './flexbuffers.ts'
 import { parseJson } from './json.ts'
@@ -15,12 +15,12 @@ export type OpenedValue =
       /** The offset of a part of the tree, as precisely as the codec allows. */
       readonly offsetOf: (path: FlexPath) => number
     }
-  | { readonly ok: false; readonly failure: DecodeFailure }
+  | Undecoded
 
 /** Reads the bytes of a key. */
 export type Open = (bytes: Uint8Array, fits?: FitsInMemory) => OpenedValue
 
-/** Only flexbuffers, which all keys except `rule_book` use. */
+/** Only flexbuffers, which most keys use. */
 export const openFlexbuffers: Open = (bytes, fits) => {
   const envelope = openEnvelope(bytes)
   if (!envelope.ok) return envelope
@@ -59,6 +59,8 @@ export const openAny: Open = (bytes, fits) => {
       return failure(0, [], 'unsupported codec 1 (protobuf)')
     case codecs.custom:
       return failure(0, [], 'unsupported codec 7 (custom)')
+    case codecs.zstdBilrost:
+      return failure(0, [], 'unsupported codec 8 (zstdBilrost)')
     default:
       // Flexbuffers, or the reason why the value is invalid.
       return openFlexbuffers(bytes, fits)

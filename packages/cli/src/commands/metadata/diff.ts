@@ -1,5 +1,6 @@
 import type { MetadataReader } from '@restate-preflight/cluster'
 import { nodeNames } from '@restate-preflight/core'
+import { codecs } from '@restate-preflight/core/model'
 import {
   diffContents,
   exitCodes,
@@ -8,6 +9,7 @@ import {
   reportSchemaVersion,
 } from '@restate-preflight/engine'
 import { advised, nodeIn } from './access.ts'
+import { summaryOf } from './get.ts'
 import type { OperandContents } from './operands.ts'
 
 /** The differences between two sources. If the store does not have a key, a cache with version 0 is not a difference. */
@@ -23,6 +25,7 @@ export const diffReport = (
     new Map(keys.map((key) => [key, place.contents.get(key) ?? null] as const))
   const nodes =
     reader?.nodes.map(nodeIn) ?? [before, after].flatMap(({ contents }) => nodesInContents(contents))
+  const compressed = findCompressed(keys, before, after)
   return {
     schemaVersion: reportSchemaVersion,
     before: before.name,
@@ -30,6 +33,7 @@ export const diffReport = (
     nodes,
     keys,
     changes: diffContents(only(before), only(after), nodeNames(nodes)),
+    ...(compressed.length > 0 && { compressed }),
     unread: [before, after].flatMap((place) =>
       [...place.unread].map(([key, error]) => ({
         key,
@@ -39,6 +43,17 @@ export const diffReport = (
     ),
   }
 }
+
+const findCompressed = (
+  keys: readonly string[],
+  ...places: readonly OperandContents[]
+): NonNullable<MetadataDiffReport['compressed']> =>
+  keys.flatMap((key) => {
+    const [before, after] = places.map(({ contents }) => contents.get(key))
+    if (before == null || after == null || ![before.codec, after.codec].includes(codecs.zstdBilrost))
+      return []
+    return { key, before: summaryOf(before), after: summaryOf(after) }
+  })
 
 const bothEmpty = (key: string, ...places: readonly OperandContents[]): boolean =>
   places.every(({ contents }) => (contents.get(key)?.version ?? 0) === 0)

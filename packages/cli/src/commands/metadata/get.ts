@@ -7,7 +7,7 @@ import {
   toRestatectlJson,
 } from '@restate-preflight/cluster'
 import { errorRecord, type ErrorRecord, PreflightError } from '@restate-preflight/core'
-import type { DecodeFailure, Json } from '@restate-preflight/core/model'
+import { codecs, type DecodeFailure, type Json } from '@restate-preflight/core/model'
 import { mayHoldSecrets, type MetadataAt, type MetadataSummary } from '@restate-preflight/core/host'
 import { exitCodes, type MetadataGetReport, reportSchemaVersion } from '@restate-preflight/engine'
 import { advised, nodeNamed } from './access.ts'
@@ -52,7 +52,6 @@ const patienceMs = 1_500
 
 /** The report of a read. */
 export const getReport = ({ reader, read }: GetResult, { key, redact }: GetRequest): MetadataGetReport => {
-  const secret = redact && mayHoldSecrets(key)
   const nothing = {
     schemaVersion: reportSchemaVersion,
     reading: read.reading,
@@ -68,14 +67,15 @@ export const getReport = ({ reader, read }: GetResult, { key, redact }: GetReque
       return { ...nothing, error: absentKey(key) }
     case 'present': {
       const { content, raw } = read
-      const value = bodyOf(key, raw, redact)
-      const damaged = content.failure !== null
+      const hasBody = content.object !== null
+      // Errors end up in logs, so this also holds with --no-redact.
+      const isDumped = content.failure !== null && !mayHoldSecrets(key)
       return {
         ...nothing,
         summary: summaryOf(content),
-        redacted: secret && !damaged,
-        value: damaged ? null : value,
-        dump: damaged && !secret ? dumpLines(raw, dumpedBytes) : [],
+        redacted: hasBody && redact && mayHoldSecrets(key),
+        value: hasBody ? bodyOf(key, raw, redact) : null,
+        dump: isDumped ? dumpLines(raw, dumpedBytes) : [],
         error: problemOf(read, reader),
       }
     }
@@ -88,12 +88,12 @@ export const getReport = ({ reader, read }: GetResult, { key, redact }: GetReque
  */
 export const documentOf = (key: string, raw: Uint8Array): string => {
   const json = toRestatectlJson(raw)
-  if (json === null)
-    throw new PreflightError(
-      'RP1007',
-      `${key} contains data that restatectl cannot write. To save it, use -o raw.`,
-    )
-  return `${json}\n`
+  if (json !== null) return `${json}\n`
+  const problem =
+    raw[0] === codecs.zstdBilrost
+      ? 'is compressed (codec 8), and cannot be converted for restatectl'
+      : 'contains data that restatectl cannot write'
+  throw new PreflightError('RP1007', `${key} ${problem}. To save it, use -o raw=FILE.`)
 }
 
 const dumpedBytes = 256
@@ -104,7 +104,7 @@ const bodyOf = (key: string, raw: Uint8Array, redact: boolean): Json => {
 }
 
 /** A content without its body. */
-const summaryOf = ({
+export const summaryOf = ({
   object: _,
   ...summary
 }: MetadataSummary & { readonly object: unknown }): MetadataSummary => summary
@@ -116,6 +116,7 @@ const problemOf = (
 ): ErrorRecord | null => {
   const { failure, version } = content
   if (failure !== null) return undecodableKey(reading.key, failure)
+  if (content.notUnpacked === 'too-large') return errorRecord('RP5010', { target: reading.key })
   // The schema registry is empty until something is deployed.
   if (reading.at !== 'cached' || version !== 0 || reading.key === 'schema_registry') return null
   return advised(

@@ -1,7 +1,7 @@
 import { codecName } from '@restate-preflight/cluster'
 import { errorRecord, type ErrorRecord, factOf, facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { keysOf } from '@restate-preflight/core/host'
-import type { Json } from '@restate-preflight/core/model'
+import { codecs, type Json } from '@restate-preflight/core/model'
 import {
   contentsOfSnapshot,
   type MetadataContents,
@@ -51,6 +51,7 @@ export const getReportOf = (snapshot: Snapshot, key: string): MetadataGetReport 
   if (error?.code === 'RP6003') return { ...report, error: notSaved(key) }
   if (summary === null) return { ...report, error: error ?? absentKey(key) }
   if (summary.failure !== null) return { ...report, error: undecodableKey(key, summary.failure) }
+  if (summary.codec === codecs.zstdBilrost) return report
   const object = contents.get(key)?.object
   if (object != null) return { ...report, value: object.value as Json }
   return { ...report, summary: null, error: notSaved(key) }
@@ -79,7 +80,7 @@ const rowOf = (key: string, snapshot: Snapshot, contents: MetadataContents): Met
   return {
     reading: { ...asked, node: node === undefined ? null : nodeIn(node), readAt },
     summary,
-    error: null,
+    error: value?.notUnpacked === 'too-large' ? errorRecord('RP5010', { target: key }) : null,
   }
 }
 

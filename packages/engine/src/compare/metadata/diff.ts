@@ -1,5 +1,5 @@
 import { type NameOf, nodeKey } from '@restate-preflight/core'
-import { parseEpochKey } from '@restate-preflight/core/model'
+import { codecs, parseEpochKey } from '@restate-preflight/core/model'
 import {
   type MetadataContent,
   type MetadataNode,
@@ -46,6 +46,7 @@ export const diffContent = (
   if (before === null || after === null) {
     return changesOf(key, subject, [['key', presence(before), presence(after)]])
   }
+  if (isSameCompressed(before, after)) return []
   return [
     ...changesOf(key, subject, [
       ['version', text(before.version), text(after.version)],
@@ -77,6 +78,13 @@ export const diffObjects = (
   if (before.kind === 'plain' && after.kind === before.kind) return diffPlain(key, before.value, after.value)
   return changesOf(key, { kind: 'metadata-key', id: key }, [['kind', before.kind, after.kind]])
 }
+
+/** Each node encodes its copy itself, so copies of one version can differ in their codec and their compressed size. */
+const isSameCompressed = (before: MetadataContent, after: MetadataContent): boolean =>
+  [before, after].some(({ codec }) => codec === codecs.zstdBilrost) &&
+  [before, after].every(({ failure }) => failure === null) &&
+  before.version === after.version &&
+  before.bodyVersion === after.bodyVersion
 
 const presence = (content: MetadataContent | null): string | null =>
   content === null ? null : `version ${text(content.version)}, ${content.bytes} bytes`

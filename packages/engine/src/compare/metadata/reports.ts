@@ -16,9 +16,9 @@ export interface MetadataGetReport {
   /** Null if the key does not exist or could not be read. `error` has the reason. */
   readonly summary: MetadataSummary | null
   readonly redacted: boolean
-  /** The body as stored, or with `--from` as checks see it; 64-bit numbers beyond 2⁵³ are decimal strings. */
+  /** The body as stored, or with `--from` as checks see it; 64-bit numbers beyond 2⁵³ are decimal strings. Null if it is compressed. */
   readonly value: Json
-  /** The first bytes of a value that cannot be decoded, as lines of a hex dump. */
+  /** The first bytes of a value that cannot be decoded, as lines of a hex dump. Empty if the key may contain secrets. */
   readonly dump: readonly string[]
   readonly error: ErrorRecord | null
 }
@@ -73,6 +73,12 @@ export interface MetadataDiffReport {
   readonly nodes: readonly MetadataNode[]
   readonly keys: readonly string[]
   readonly changes: readonly MetadataChange[]
+  /** The keys whose content was not compared, because it is compressed in at least one place. Missing if there are none. */
+  readonly compressed?: readonly {
+    readonly key: string
+    readonly before: MetadataSummary
+    readonly after: MetadataSummary
+  }[]
   /** Keys that could not be compared. */
   readonly unread: readonly { readonly key: string; readonly place: string; readonly error: ErrorRecord }[]
 }

@@ -1,5 +1,5 @@
 import { factOf, facts, type Snapshot, valueOf, valuesOf } from '@restate-preflight/core'
-import { epochKey, laterKeys } from '@restate-preflight/core/model'
+import { codecName, epochKey, laterKeys } from '@restate-preflight/core/model'
 import {
   bodyVersionOf,
   type MetadataContent,
@@ -37,9 +37,9 @@ export const contentsOfSnapshot = (snapshot: Snapshot): MetadataContents => {
     // Their bodies can contain secrets, so a snapshot has only their versions and sizes.
     ...laterKeys.flatMap((key) => {
       const stored = valueOf(snapshot, facts.stored, key)
-      return stored === undefined
-        ? []
-        : [[key, stored && { ...stored, codecName: null, modifiedAt: null, object: null }] as const]
+      if (stored === undefined) return []
+      const name = stored?.codec == null ? null : codecName(stored.codec)
+      return [[key, stored && { ...stored, codecName: name, modifiedAt: null, object: null }] as const]
     }),
     ...[...valuesOf(snapshot, facts.epoch)].map(([partition, epoch]) => {
       const key = epochKey(Number(partition))

@@ -10,7 +10,7 @@ import { cachedKeys, cachedVersion, periodText, restateDurationMs } from '@resta
 import type { DecodeFailure, NodeSettings } from '@restate-preflight/core/model'
 import { ifAllAreDown, isUndecodable } from '../../causes.ts'
 import { isRegistered, notRegistered } from '../../registered.ts'
-import { agreedVersion, checkAgain, correctByHand, keepRunning, writeBack } from '../../repairs.ts'
+import { agreedVersion, checkAgain, correctByHand, keepRunning, showKey, writeBack } from '../../repairs.ts'
 import { undecoded } from '../../undecoded.ts'
 
 /** Enough for nodes that ask the store every 10 s, which is the default. */
@@ -70,7 +70,7 @@ export const cacheMatchesStore = defineCheck({
         {
           text: 'Check the logs of the nodes for the reason. To show the stored value:',
           tasks: ['read-log'],
-          command: restatectl('metadata', 'get', '--key', '{key}'),
+          command: showKey,
         },
         correctByHand('consistency/cache-matches-store'),
       ],

@@ -131,3 +131,26 @@ it('writes nodes_config back only to an external store, because metadata servers
   expect(advice(clusterBuilder())).not.toContain('put --key')
   expect(advice(withExternalMetadata(clusterBuilder()))).toContain('put --key nodes_config --version 0')
 })
+
+it.for([
+  ['uncompressed everywhere', [2], 2, 'put --key'],
+  ['compressed in the caches', [8], 2, 'raw='],
+  ['compressed in one cache', [2, 8], 2, 'raw='],
+  ['compressed in the store', [2], 8, 'raw='],
+  ['unread in one cache', [2, null], 2, undefined],
+  ['in an unknown codec', [9], 2, undefined],
+] as const)('only prints a step that works for a registry that is %s', ([, cached, codec, step]) => {
+  const cluster = deployed(clusterBuilder({ nodes: 2 }), { ...storedAt(3), codec }, { N1: 9, N2: 9 })
+  const [finding] = findingsIn(cacheNotAhead, cluster.set(facts.lostRegistryCodecs, cached).build())
+  expect(
+    JSON.stringify(finding)
+      .match(/put --key|raw=/g)
+      ?.join(),
+  ).toBe(step)
+})
+
+it('saves a compressed registry from the node with the newest version', () => {
+  const cluster = deployed(clusterBuilder(), storedAt(3), { N1: 8, N2: 9, N3: 8 })
+  const [finding] = findingsIn(cacheNotAhead, cluster.set(facts.lostRegistryCodecs, [8]).build())
+  expect(JSON.stringify(finding)).toContain('"--node","N2","-o","raw=schema_registry-9.bin"')
+})

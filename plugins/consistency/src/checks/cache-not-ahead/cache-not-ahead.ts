@@ -1,17 +1,22 @@
-import { defineCheck, facts, hasExternalMetadataStore, restatectl } from '@restate-preflight/core'
+import {
+  type ActionText,
+  clusterSubject,
+  defineCheck,
+  facts,
+  hasExternalMetadataStore,
+  restatectl,
+} from '@restate-preflight/core'
 import { cachedKeys, cachedVersion } from '@restate-preflight/core/helpers'
+import { codecs } from '@restate-preflight/core/model'
 import { envelopeIsWrong } from '../../causes.ts'
 import { isRegistered, notRegistered } from '../../registered.ts'
-import { agreedVersion, checkAgain, writeBack } from '../../repairs.ts'
+import { agreedVersion, checkAgain, saveRegistry, showKey, writeBack } from '../../repairs.ts'
 
 const keepRunning = {
   text: 'Do not restart any node, and do not provision anything.',
   dangerous: true,
 } as const
-const showValue = {
-  text: 'To show the stored value:',
-  command: restatectl('metadata', 'get', '--key', '{key}'),
-} as const
+const showValue = { text: 'To show the stored value:', command: showKey } as const
 const findCause = 'Find out whether the metadata store was restored from a backup, overwritten or replaced.'
 const isRightStore = `${findCause} If the nodes use the wrong store, correct that instead of writing to it.`
 
@@ -27,8 +32,9 @@ export const cacheNotAhead = defineCheck({
     after: facts.storedAfter,
     stored: facts.stored,
     register: facts.nodesConfiguration,
+    lostCodecs: facts.lostRegistryCodecs,
   },
-  absence: { handled: ['stored'], spared: ['idents', 'register'] },
+  absence: { handled: ['stored'], spared: ['idents', 'register', 'lostCodecs'] },
   messages: {
     'cache-ahead': {
       keepNodesRunning: true,
@@ -64,11 +70,17 @@ export const cacheNotAhead = defineCheck({
     const isExternal = available('register').values().some(hasExternalMetadataStore)
     // Metadata servers crash if nodes_config gets a lower version than they have seen (`kv_memory_storage.rs`), and a repair starts low.
     const writable = ahead.filter(({ key }) => isExternal || key !== 'nodes_config')
-    const repair = writable.flatMap(({ key, cached, stored }) =>
-      agreedVersion(key, nodes, idents) === null || isEntryWrong(key, cached)
-        ? []
-        : writeBack(key, cached, stored ?? 0),
-    )
+    const repair = writable.flatMap(({ key, cached, stored }): readonly ActionText[] => {
+      if (isEntryWrong(key, cached)) return []
+      if (key === 'schema_registry') {
+        // restatectl only writes flexbuffers, and only replaces a value that it can read.
+        const cachedCodecs = available('lostCodecs').get(clusterSubject) ?? [null]
+        const storedCodec = available('stored').get(key)?.codec
+        if ([storedCodec, ...cachedCodecs].includes(codecs.zstdBilrost)) return saveRegistry(nodes, idents)
+        if (cachedCodecs.some((codec) => codec !== codecs.flexbuffers)) return []
+      }
+      return agreedVersion(key, nodes, idents) === null ? [] : [writeBack(key, cached, stored ?? 0)]
+    })
     for (const { key, cached, stored } of ahead) {
       report(
         'cache-ahead',

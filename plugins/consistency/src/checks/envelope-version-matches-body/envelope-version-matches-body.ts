@@ -30,6 +30,7 @@ export const envelopeVersionMatchesBody = defineCheck({
   run({ target, facts, report, unknown, notApplicable }) {
     const { stored } = facts
     if (stored === null) return notApplicable('the key does not exist')
+    if (stored.notUnpacked !== undefined) return notApplicable('the value was not unpacked')
     if (stored.bodyVersion === null) return notApplicable('the value cannot be decoded')
     if (stored.version === null) return unknown('the metadata store returned no version')
     if (stored.version === stored.bodyVersion) return

@@ -2,7 +2,10 @@ import { facts, type MetadataDigest } from '@restate-preflight/core'
 import { wellKnownKeys } from '@restate-preflight/core/host'
 import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
+import { expect, it } from 'vitest'
 import { registered } from '../../../test/compared.ts'
+import { storedAt } from '../../../test/deployed.ts'
+import { findingsIn } from '../../../test/re-check.ts'
 import { metadataDecodable } from './metadata-decodable.ts'
 
 const damaged = (key: string, changes: Partial<MetadataDigest> = {}) =>
@@ -22,8 +25,15 @@ const refusal = { path: '$.current', offset: 9, reason: 'the field context is mi
 const withoutContext = () =>
   clusterBuilder().change(facts.stored, (stored) => stored && { ...stored, refusal }, 'pp_epoch_0')
 
+const compressed = (changes: Partial<MetadataDigest>) =>
+  clusterBuilder().set(facts.stored, { ...storedAt(3), codec: 8, ...changes }, 'schema_registry')
+
 checkTester(metadataDecodable, {
   passes: [
+    {
+      name: 'a registry that this Node.js cannot unpack',
+      snapshot: compressed({ notUnpacked: 'unsupported' }),
+    },
     {
       name: 'a missing field that a newer Restate may not need',
       snapshot: registered(withoutContext(), {}, { 1: '9.0.0' }),
@@ -115,6 +125,12 @@ checkTester(metadataDecodable, {
   ],
   unknown: [
     {
+      name: 'a registry that is too large to unpack',
+      snapshot: compressed({ notUnpacked: 'too-large' }),
+      targets: ['schema_registry'],
+    },
+
+    {
       name: 'a key that could not be read',
       snapshot: clusterBuilder().lose(facts.stored, 'pp_epoch_3', 'RP3001'),
       targets: ['pp_epoch_3'],
@@ -129,4 +145,9 @@ checkTester(metadataDecodable, {
     },
   ],
   skipped: [{ name: 'a cluster that is not provisioned', snapshot: unprovisionedBuilder() }],
+})
+
+it('does not ask restatectl to confirm the damage of a compressed registry', () => {
+  const [finding] = findingsIn(metadataDecodable, compressed({ failure: refusal }).build())
+  expect(JSON.stringify(finding).match(/(?<="program":")[^"]+/g)).toEqual(['restate-preflight'])
 })

@@ -1,4 +1,5 @@
-import { defineCheck, facts, restatectl } from '@restate-preflight/core'
+import { defineCheck, errorRecord, facts, preflight, restatectl } from '@restate-preflight/core'
+import { codecs } from '@restate-preflight/core/model'
 import { newerVersionIn } from '../../newer-servers.ts'
 import { correctByHand, keepRunning } from '../../repairs.ts'
 
@@ -28,9 +29,12 @@ export const metadataDecodable = defineCheck({
       ],
     },
   },
-  run({ target, facts, report, notApplicable }) {
+  run({ target, facts, report, unknown, notApplicable }) {
     const { stored } = facts
     if (stored === null) return notApplicable('the key does not exist')
+    if (stored.notUnpacked === 'too-large') return unknown(errorRecord('RP5010', { target: target.id }))
+    if (stored.notUnpacked === 'unsupported')
+      return notApplicable('the value is compressed, and this Node.js has no Zstandard')
     const failure = stored.failure ?? stored.refusal
     if (failure === undefined) return
     const data = {
@@ -39,10 +43,22 @@ export const metadataDecodable = defineCheck({
       version: stored.version ?? 'unknown',
       codec: codecNames.get(stored.codec) ?? `${stored.codec} (unknown)`,
     }
-    if (stored.failure !== null) report('undecodable', data)
+    if (target.id === 'schema_registry' && stored.codec === codecs.zstdBilrost)
+      report('undecodable', data, { fix: restoreRegistry })
+    else if (stored.failure !== null) report('undecodable', data)
     else if (newerVersionIn(facts.register) === undefined) report('undecodable', data, { fix: correctField })
   },
 })
+
+/** restatectl also fails on an intact value with this codec, so it cannot confirm the damage. */
+const restoreRegistry = [
+  keepRunning,
+  {
+    text: 'Save the last good value from the memory of a node. The file contains the credentials of your deployments:',
+    command: preflight('metadata', 'get', '{key}', '--at', 'cached', '-o', 'raw={key}.bin', '--no-redact'),
+  },
+  'restatectl cannot replace a compressed value. Ask the Restate team for help to restore it from this file.',
+] as const
 
 /** restatectl shows such a value without an error, because it does not know the types of the fields. */
 const correctField = [
@@ -63,4 +79,5 @@ const codecNames: ReadonlyMap<number | null, string> = new Map([
   [5, 'JSON'],
   [6, 'bilrost'],
   [7, 'custom'],
+  [8, 'bilrost with Zstandard'],
 ])

@@ -3,7 +3,7 @@ import { cachedKeys, isCachedKey } from '@restate-preflight/core/helpers'
 import { parseEpochKey } from '@restate-preflight/core/model'
 import { envelopeIsWrong, epochIsLost, storeIsBehind } from '../../causes.ts'
 import { isOtherCluster } from '../../other-cluster.ts'
-import { keepRunning, raiseVersion } from '../../repairs.ts'
+import { keepRunning, raiseVersion, showKey } from '../../repairs.ts'
 import { describeSetback, stepsToAccept, wentBack } from '../../setback.ts'
 
 const id = 'consistency/versions-never-fall'
@@ -32,7 +32,7 @@ export const versionsNeverFall = defineCheck({
         },
         {
           text: 'Find out who wrote {key}. To show the stored value:',
-          command: restatectl('metadata', 'get', '--key', '{key}'),
+          command: showKey,
         },
         {
           text: 'Find out whether the metadata store was restored or replaced. To show its members:',
