@@ -6,8 +6,7 @@ import {
   type Snapshot,
   valueOf,
 } from '@restate-preflight/core'
-import { isBefore, minorOf, releases } from '@restate-preflight/core/helpers'
-import { actionsFor, withFacts } from '@restate-preflight/core/host'
+import { actionsFor, describeNewerVersion, withFacts } from '@restate-preflight/core/host'
 import { undecodable } from './assemble/fact-of-reply.ts'
 
 /** The errors that a changed table or format causes: a query that fails or is refused, and a value or reply that cannot be decoded. */
@@ -15,15 +14,12 @@ const codes = new Set(['RP4021', 'RP2422', 'RP5001', 'RP5002'])
 
 /** Patch releases keep their formats. If Restate has a newer minor version, the errors that this can explain advise an upgrade first. */
 export const withAdviceForNewerServer = (snapshot: Snapshot): Snapshot => {
-  const known = releases.at(-1)?.version ?? ''
-  const version = [
-    valueOf(snapshot, facts.adminApi)?.version,
+  const newer = describeNewerVersion([
+    valueOf(snapshot, facts.adminApi)?.version ?? null,
     ...(valueOf(snapshot, facts.nodesConfiguration)?.nodes.map(({ binaryVersion }) => binaryVersion) ?? []),
-  ].find((one) => one != null && isBefore(known, one) && minorOf(one) !== minorOf(known))
-  if (version === undefined) return snapshot
-  const upgrade = {
-    text: `Upgrade restate-preflight. The cluster runs Restate ${version}, and this release only knows versions up to ${known}.`,
-  }
+  ])
+  if (newer === null) return snapshot
+  const upgrade = { text: `Upgrade restate-preflight. ${newer}` }
   const advised = (fact: Fact<unknown>): Fact<unknown> => {
     if (fact.status !== 'unavailable' || !codes.has(fact.error.code) || fact.error.actions !== undefined)
       return fact
