@@ -16,6 +16,7 @@ import { type ActionDraft, type ActionText, commandOf, draftOf } from './action.
 import { findEffect, isWrite, listRestatectlArguments } from './command-effects.ts'
 import { preflight } from './command.ts'
 import { type Basis, cautionFor, withoutDanger } from './dangerous-steps.ts'
+import { askAboutUnknownState } from './unknown-states.ts'
 
 /** What some steps are for. */
 export interface Purpose {
@@ -60,6 +61,8 @@ const findPrerequisite = (
   snapshot: Snapshot,
   leaving: ReadonlySet<number>,
 ): ActionDraft | null => {
+  const unknownState = steps.some(isWrite) ? askAboutUnknownState(snapshot) : null
+  if (unknownState !== null) return unknownState
   const changes = new Set(
     steps.filter((step) => !letsNodeStart(step, snapshot)).map((step) => findEffect(step)?.changes),
   )
