@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { nginx } from '../../src/nginx.ts'
 import { check, problems } from '../../src/preflight.ts'
 import { isRepeat } from '../../src/versions-of-run.ts'
-import { gate, limitRows, setups, ways } from './healthy-setups.ts'
+import { experimentalSwitches, gate, limitRows, setups, ways } from './healthy-setups.ts'
 import { type BatchShop, type Shop, startShop, startWithBatch } from './shop.ts'
 import { byAdminApi, byNode, withRefusals, withSlowCounts } from './ways-in.ts'
 
@@ -42,6 +42,14 @@ describe.for(setupsOfStage)('Restate $version with $title', (setup) => {
         const report = await check(cluster.node(`n${(turn % setup.nodes) + 1}`).address)
         expect([report.gate.exitCode, problems(report)]).toEqual([0, []])
       }
+    })
+
+  if (setup.title === 'every experimental switch')
+    it('has turned each of them on', async () => {
+      const rows = await shop.cluster.sql(
+        "select key from config where key like 'experimental-%' and value = 'true' order by key",
+      )
+      expect(rows.map(({ key }) => key)).toEqual(experimentalSwitches.toSorted())
     })
 
   it('has answered every call', async () => {

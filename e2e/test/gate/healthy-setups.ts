@@ -41,6 +41,21 @@ export const patientGossip = {
   RESTATE_GOSSIP_LONELINESS_THRESHOLD: '150',
 }
 
+/** Those of the newest server, which are often the defaults of the next one. MAINTAINING.md explains how to find them. */
+export const experimentalSwitches: readonly string[] = [
+  'experimental-enable-gcp-workload-identity-federation',
+  'experimental-enable-inconsistent-state-mutation-cleanup',
+  'experimental-enable-invocation-source-ingestion',
+  'experimental-enable-kafka-scope',
+  'experimental-enable-preflight-invocation-termination-retention',
+  'experimental-enable-preflight-signal-recording',
+  'experimental-enable-schema-bilrost-encoding',
+  'experimental-enable-scoped-promise-table-migration',
+  'experimental-enable-scoped-state-table-migration',
+  'experimental-enable-vqueue-obsolete-cleanup',
+  'experimental-enable-vqueues-async-refill',
+]
+
 export const setups: readonly Setup[] = [
   ...availableVersions().flatMap((version, turn): Setup[] => [
     { title: 'one node', version, nodes: 1, rows: [...profileRows(turn), [gate, "an application's .env"]] },
@@ -60,6 +75,21 @@ export const setups: readonly Setup[] = [
     env: patientGossip,
     rows: profileRows(0),
     repeats: 20,
+  },
+  {
+    title: 'every experimental switch',
+    version: defaultVersion,
+    nodes: 1,
+    env: Object.fromEntries(
+      experimentalSwitches.map((name) => [`RESTATE_${name.toUpperCase().replaceAll('-', '_')}`, 'true']),
+    ),
+    rows: [
+      ['check audit', 'a node'],
+      [gate, 'a node'],
+      [gate, 'the Admin API'],
+      ['can-i register ENDPOINT', 'a node'],
+      ['metadata list', 'a node', /schema_registry \d+ \d+ zstdBilrost valid/],
+    ],
   },
   {
     title: 'little query memory',
