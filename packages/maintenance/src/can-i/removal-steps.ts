@@ -18,9 +18,10 @@ export const listStepsToEmpty = (situation: Modelled): readonly ActionDraft[] =>
     (id) => freezeReason(parts.epochs.get(id)?.placementPolicy ?? null) !== null,
   )
   const trims = hasRecords(parts, question.nodes)
-  const steps: ActionDraft[] = []
-  if (trims && (partitions.length > 0 || mayHideSnapshots(parts))) steps.push(takeSnapshots)
-  steps.push(...listStepsToHandOver(situation))
+  const steps = [...listStepsToHandOver(situation)]
+  // A snapshot needs a leader, and a node that is down can block its log. Restate moves the replicas of such a node without being asked.
+  if (trims && (partitions.length > 0 || mayHideSnapshots(parts)))
+    steps.splice(situation.areDown ? steps.length : 0, 0, takeSnapshots)
   if (onOneNode.length > 0)
     steps.push({
       text: 'See how to replicate the logs:',
@@ -46,7 +47,10 @@ export const listStepsToEmpty = (situation: Modelled): readonly ActionDraft[] =>
   // If something else has to be solved first, the answer says that instead.
   const mayBegin = keepSafeSteps(steps, snapshot, { leaving: question.nodes }).includes(takeSnapshots)
   if (mayBegin && mayHideSnapshots(parts))
-    return [takeSnapshots, { text: 'Then ask again for the remaining steps:', command: preflight(...same) }]
+    return [
+      ...steps.slice(0, steps.indexOf(takeSnapshots) + 1),
+      { text: 'Then ask again for the remaining steps:', command: preflight(...same) },
+    ]
   const text = 'Then ask again. If something is left, this shows the next step:'
   return [...steps, { text, command: preflight(...same, '--wait', '1m') }]
 }
