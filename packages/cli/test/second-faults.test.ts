@@ -108,11 +108,13 @@ describe('the writes of built-in messages', () => {
   const movingNothing = [
     'consistency/nothing-frozen election-frozen: partitions leadership unfreeze',
     'consistency/pins-can-hold pin-void: partitions leadership unpin',
+    'consistency/policies-kept freeze-lost: partitions placement freeze',
     'consistency/policies-kept policy-lost: partitions leadership pin',
     'consistency/replicas-run replica-crashing: snapshots create',
     'health/metadata-store-small large: storage compact',
     'health/partition-led election-frozen: partitions leadership unfreeze',
     'health/snapshots-recent overdue: snapshots create',
+    'health/snapshots-taken ahead-of-log: partitions placement freeze',
     'health/snapshots-taken ahead-of-log: snapshots create',
     'health/snapshots-taken not-scheduled: snapshots create',
     'health/snapshots-taken repository-unreadable: snapshots create',
@@ -162,7 +164,7 @@ describe('the writes that are computed', () => {
     'logs reconfigure',
     'metadata-server remove-node',
   ]
-  const removal = ['snapshots create', ...handOver, 'snapshots create --trim-log']
+  const removal = [...handOver, 'snapshots create', 'snapshots create --trim-log']
   const answer = (line: string) => async (cluster: ClusterBuilder) =>
     (await ask(cluster, line)).report.nextSteps
   const report = async (cluster: ClusterBuilder) => {
@@ -199,7 +201,7 @@ describe('the writes that are computed', () => {
     expect(listWrites(whileDown)).toEqual([])
     expect(JSON.stringify(whileDown)).toMatch(/Bring n3 \(N3\) back|Start restate-server on n3/)
     const whileAhead = await listSteps(withSnapshotsAhead(build()))
-    expect(listWrites(whileAhead).filter((write) => write !== 'snapshots create')).toEqual([])
+    expect(listWrites(whileAhead).filter((write) => !/^snapshots create$| freeze$/.test(write))).toEqual([])
     expect(JSON.stringify(whileAhead)).toContain('explain health/snapshots-taken')
   })
 

@@ -11,7 +11,10 @@ export const wentBack = {
     'After a restore, all calls, state and deployments since the backup are lost. No node has the earlier metadata any more, and writing it back can stop the cluster.',
   fix: [
     'If you have restored a backup, check that the current version of each service is registered. Otherwise, find out who has changed the volumes or the metadata, and check the state of your services.',
-    'After a restore, also move partition snapshots to an empty prefix (`worker.snapshots.destination`), and take new ones. Otherwise, a new replica can start from a state that the restore has undone.',
+    {
+      text: 'After a restore, also move partition snapshots to an empty prefix. Otherwise, a new replica can start from a state that the restore has undone. For the steps, see `ahead-of-log` in:',
+      command: preflight('explain', 'health/snapshots-taken'),
+    },
   ],
 } as const
 

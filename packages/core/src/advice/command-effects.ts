@@ -43,6 +43,8 @@ const restatectlEffects: Readonly<Record<string, CommandEffect>> = {
   // These policies only choose among the existing replicas.
   'partitions leadership': { changes: 'metadata', buildsOn: 'pp_epoch_' },
   'partitions list': reads,
+  // It keeps the replicas where they are.
+  'partitions placement freeze': { changes: 'metadata', buildsOn: 'pp_epoch_' },
   'partitions placement show': reads,
   'partitions placement': { changes: 'placement', buildsOn: 'pp_epoch_' },
   provision: { changes: 'metadata' },

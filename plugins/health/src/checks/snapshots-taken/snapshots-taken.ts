@@ -3,6 +3,7 @@ import {
   defineCheck,
   facts,
   freshness,
+  preflight,
   replicasIn,
   restatectl,
 } from '@restate-preflight/core'
@@ -68,10 +69,18 @@ export const snapshotsTaken = defineCheck({
         'The volumes were restored without the repository, or a copy of the cluster uses it too. Restate discards new snapshots, and a replica that starts from the repository breaks.',
       fix: [
         {
+          text: 'Freeze the placement. Otherwise, each restart moves replicas to workers that still read the old snapshots:',
+          command: restatectl('partitions', 'placement', 'freeze', '--reason', 'restore', '{all}'),
+        },
+        {
           text: 'Set `destination` in the section `[worker.snapshots]` of the configuration to an empty prefix, and restart the workers one at a time.',
           tasks: ['configure'],
         },
         { text: 'Then take new snapshots:', command: restatectl('snapshots', 'create') },
+        {
+          text: 'Then get the command that ends the freeze:',
+          command: preflight('check', 'consistency/nothing-frozen'),
+        },
       ],
     },
     'repository-unreadable': {
@@ -117,7 +126,8 @@ export const snapshotsTaken = defineCheck({
         (one) =>
           `Partition ${one.partitionId}: the snapshot ends at LSN ${one.archivedLsn}, and the log at LSN ${one.lastAppliedLsn}`,
       )
-      report('ahead-of-log', { partitions: idsOf(ahead), gaps })
+      const ids = view.nodes.flatMap((one) => (one.state === 'alive' ? idsOf(one.partitions) : []))
+      report('ahead-of-log', { partitions: idsOf(ahead), gaps, all: `0-${Math.max(...ids.map(Number))}` })
     }
     const schedule =
       settings['worker.snapshots.snapshot-interval'] ??
