@@ -3,6 +3,7 @@ import { untilNoComplaint } from '@restate-preflight/local-cluster/harness'
 import { followAdvice } from './advice.ts'
 import { recordFaults, type FaultRecord } from './fault-matrix.ts'
 import { check, problems, type Report } from './preflight.ts'
+import { startWitness } from './witness.ts'
 
 /** Something that goes wrong, and what an operator does about it. */
 export interface Fault {
@@ -33,6 +34,11 @@ export interface Round {
    * at the same time.
    */
   readonly inSequence?: true
+  /**
+   * When the counter in each partition gets its first call. It is required if the advice writes with restatectl: the counters must then keep
+   * their values across a restart of all nodes. `after-repair` is for clusters that cannot take calls before.
+   */
+  readonly counters?: 'before-fault' | 'after-repair'
 }
 
 /** A finding when it was first reported. */
@@ -48,7 +54,7 @@ interface Sighting {
  */
 export const solve = async (
   cluster: LocalCluster,
-  { faults, ask, args = ['audit'], inSequence }: Round,
+  { faults, ask, args = ['audit'], inSequence, counters }: Round,
 ): Promise<void> => {
   const look = async (): Promise<Report> => {
     const asked = cluster.nodes.filter(({ name, running }) => ask?.includes(name) ?? running)
@@ -59,6 +65,7 @@ export const solve = async (
     // Dangerous steps are only given for confirmed findings.
     return faults.some(({ finds }) => isWithheld(findingIn(report, finds[0]))) ? run('all') : report
   }
+  await using early = counters === 'before-fault' ? await startWitness(cluster) : undefined
   const sightings = new Map<string, Sighting>()
   for (const together of inSequence === true ? faults.map((fault) => [fault]) : [faults])
     for (const [name, sighting] of await provoke(together, look)) sightings.set(name, sighting)
@@ -77,6 +84,11 @@ export const solve = async (
       ? undefined
       : `not solved: ${left.join(', ')}; all: ${problems(report).join('; ')}`
   }, patience)
+  await using late = counters === 'after-repair' ? await startWitness(cluster) : undefined
+  const write = [...commands.values()].flat().find((command) => command.includes('restatectl '))
+  if (write !== undefined && counters === undefined)
+    throw new Error(`set \`counters\`, because the advice writes: ${write}`)
+  await (early ?? late)?.expectCallsAcrossRestart()
   const records = faults.flatMap((fault) =>
     fault.finds.map((name): FaultRecord => {
       const [id = '', message = ''] = name.split(' ')
@@ -144,7 +156,7 @@ const findingIn = (report: Report, name: string): Finding | undefined =>
   report.findings.find(({ check: id, message }) => `${id} ${message}` === name)
 
 const isWithheld = (finding: Finding | undefined): boolean =>
-  finding?.actions.some(({ text }) => text.startsWith('Change nothing for this yet')) === true
+  finding?.actions.some(({ text }) => /^Change nothing for this yet|^Bring .* back first/.test(text)) === true
 
 /** Some findings appear only after five minutes. */
 const patience = { timeoutMs: 330_000, everyMs: 2_500 }

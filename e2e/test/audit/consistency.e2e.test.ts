@@ -177,6 +177,7 @@ describe.skipIf(lacksServer('1.6.2'))('the consistency checks on a real cluster'
         ...['consistency/policies-kept', 'consistency/features-kept'],
         ...['--since', fixture('placement-frozen.json')],
       ],
+      counters: 'before-fault',
       faults: [
         {
           fault: 'An old server became the leader of a partition whose placement is frozen',

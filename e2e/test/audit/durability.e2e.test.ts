@@ -65,6 +65,7 @@ describe('the partition snapshots of a cluster', () => {
     await solve(cluster, {
       args: checks,
       inSequence: true,
+      counters: 'before-fault',
       faults: [
         {
           fault: 'Snapshots have no destination',
@@ -96,6 +97,7 @@ describe('the partition snapshots of a cluster', () => {
     await writeFile(config, JSON.stringify({ checks: { 'health/old-segments-removed': { options } } }))
     await solve(cluster, {
       args: ['health/old-segments-removed', '--config', config],
+      counters: 'before-fault',
       faults: [
         {
           fault: 'A log has many segments',

@@ -89,6 +89,7 @@ describe.skipIf(program.skip)('a cluster that has grown', () => {
     const oldest = await deployOften()
     await solve(cluster, {
       args,
+      counters: 'before-fault',
       faults: [
         {
           fault: 'The snapshot repository rejects the credentials of the nodes',
@@ -126,6 +127,7 @@ describe.skipIf(program.skip)('a cluster that has grown', () => {
   it('needs less disk space if the advice is followed', { timeout: 800_000 }, async () => {
     await solve(cluster, {
       args,
+      counters: 'before-fault',
       faults: [
         {
           fault: 'The metadata store keeps many old values',
@@ -151,6 +153,7 @@ describe.skipIf(program.skip)('a cluster that has grown', () => {
   it('trims its logs again if the advice is followed', async () => {
     await solve(cluster, {
       args,
+      counters: 'before-fault',
       faults: [
         {
           fault: 'The settings do not allow Restate to trim logs',

@@ -1,13 +1,14 @@
 import { writeFile } from 'node:fs/promises'
 import { type LocalCluster, serveServices, startCluster } from '@restate-preflight/local-cluster'
-import { counterIn } from '@restate-preflight/local-cluster/harness'
 import { service } from '@restatedev/restate-sdk'
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { followAdvice } from '../../src/advice.ts'
 import { etcd, startEtcd } from '../../src/etcd.ts'
 import { eventually } from '../../src/eventually.ts'
 import { operatorOf } from '../../src/operator.ts'
 import { check, findingOf, fixture, preflight, stepsText } from '../../src/preflight.ts'
+import { solve } from '../../src/solve.ts'
+import { startWitness } from '../../src/witness.ts'
 
 const roles = ['worker', 'admin', 'log-server', 'http-ingress']
 const withRoles = (...more: string[]) => ({ RESTATE_ROLES: JSON.stringify([...roles, ...more]) })
@@ -75,12 +76,27 @@ it('fails a cluster without partitions, whose calls work after the advice', asyn
   await expect.poll(() => ctl('config', 'get'), eventually).toMatch(/partitions: 0/)
   const report = await check(cluster.addresses.join())
   expect(report.gate.exitCode).toBe(1)
-  expect(stepsText(findingOf(report, 'provisioning/provisioning-complete').actions)).toContain(
-    'config set --num-partitions 24',
-  )
-  await ctl('config', 'set', '--num-partitions', '24')
-  await using counter = await counterIn(cluster)
-  await counter.callAll(cluster.node('n1'), 120_000)
+  await followAdvice(findingOf(report, 'provisioning/provisioning-complete'))
+  await using witness = await startWitness(cluster)
+  await witness.expectCallsAcrossRestart()
+})
+
+it('completes a provisioning that has only written nodes_config', async () => {
+  const env = { RESTATE_DEFAULT_NUM_PARTITIONS: '2' }
+  await using cluster = await startCluster({ driver: 'processes', nodes: 1, env })
+  const { restart } = operatorOf(() => cluster)
+  // Without the other roles, nothing builds on the keys that are deleted.
+  await restart('n1', { env: { RESTATE_ROLES: '["metadata-server"]' } })
+  await cluster.restatectl(['provision', '--yes'])
+  for (const key of ['partition_table', 'bifrost_config'])
+    await vi.waitFor(() => cluster.deleteMetadata(key), eventually)
+  await restart('n1')
+  await solve(cluster, {
+    counters: 'after-repair',
+    faults: [
+      { fault: 'Provisioning was interrupted', finds: ['provisioning/provisioning-complete keys-missing'] },
+    ],
+  })
 })
 
 it('fails a voter without its role, which votes again after the advice', async () => {

@@ -2,6 +2,7 @@ import { rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import {
+  findKeyIn,
   type ObjectStore,
   snapshotSettings,
   startObjectStore,
@@ -72,6 +73,7 @@ describe('the advice of a finding solves it', () => {
     {
       name: 'before provisioning',
       ask: ['n1', 'n2', 'n3'],
+      counters: 'after-repair',
       faults: [
         {
           fault: 'The cluster was never provisioned',
@@ -82,6 +84,7 @@ describe('the advice of a finding solves it', () => {
     },
     {
       name: 'policies and a node that does not join',
+      counters: 'before-fault',
       faults: [
         {
           fault: 'The leader election of a partition is frozen',
@@ -112,6 +115,12 @@ describe('the advice of a finding solves it', () => {
           fault: 'A log is sealed',
           finds: ['consistency/logs-open not-reopened'],
           provoke: () => ctl('logs', 'seal', '3'),
+          byHand: {
+            after: () =>
+              fetch(`${node('n1').ingressUrl}/Counter/${findKeyIn(3, 24, 'sealed')}/add/send`, {
+                method: 'POST',
+              }),
+          },
         },
         edits.count,
         {
@@ -138,6 +147,7 @@ describe('the advice of a finding solves it', () => {
     {
       name: 'a dead leader',
       args: withReplicas,
+      counters: 'before-fault',
       faults: [
         {
           fault: 'A leader dies while the leader election is frozen',
@@ -178,15 +188,22 @@ describe('the advice of a finding solves it', () => {
           provoke: () => restart('n3', { env: { RESTATE_ADVERTISED_ADDRESS: 'http://127.0.0.1:9' } }),
           byHand: { after: () => restart('n3') },
         },
-        {
-          fault: 'Logs are replicated over zones, and a log server has none',
-          finds: ['consistency/log-servers-located not-located'],
-          provoke: () => ctl('config', 'set', '--log-replication', '{zone: 2}'),
-        },
+
         {
           fault: 'One node still has the previous version',
           finds: ['consistency/versions-agree mixed'],
           byHand: { after: () => restart('n4', { version: '1.8.1' }) },
+        },
+      ],
+    },
+    {
+      name: 'a log server without a zone',
+      counters: 'before-fault',
+      faults: [
+        {
+          fault: 'Logs are replicated over zones, and a log server has none',
+          finds: ['consistency/log-servers-located not-located'],
+          provoke: () => ctl('config', 'set', '--log-replication', '{zone: 2}'),
         },
       ],
       after: async () => {
@@ -237,14 +254,19 @@ describe('the advice of a finding solves it', () => {
           ...edits.rangeEnd('1000000000000000000'),
         },
         edits.name,
+      ],
+    },
+    {
+      name: 'a drained worker',
+      args: withReplicas,
+      counters: 'before-fault',
+      faults: [
         {
           fault: 'A worker drains while the placement of a partition is frozen',
           finds: ['consistency/replicas-settled draining'],
           provoke: async () => {
             await ctl('partitions', 'placement', 'freeze', '6', '--reason', 'test')
-            // To change the state of n1 would correct its name.
-            const renamed = await idOf('n1')
-            const worker = (await replicasOf(6)).find((id) => id !== renamed) ?? ''
+            const [worker = ''] = await replicasOf(6)
             await ctl('nodes', 'set-worker-state', '--worker-state', 'draining', '--node', worker)
           },
         },
@@ -284,6 +306,7 @@ describe('the advice of a finding solves it', () => {
     },
     {
       name: 'a missing volume',
+      counters: 'before-fault',
       faults: [
         {
           fault: 'A log server starts without its volume',
@@ -308,6 +331,7 @@ describe('the advice of a finding solves it', () => {
     },
     {
       name: 'a lost metadata store',
+      counters: 'before-fault',
       faults: [
         {
           fault: 'A metadata server starts without its data',
@@ -322,6 +346,7 @@ describe('the advice of a finding solves it', () => {
     },
     {
       name: 'a node that was removed too early',
+      counters: 'before-fault',
       faults: [
         {
           fault: 'A node was removed by force while logs used it',
@@ -351,6 +376,7 @@ describe('the advice of a finding solves it', () => {
     },
     {
       name: 'one copy',
+      counters: 'before-fault',
       faults: [
         {
           fault: 'Only one copy of logs and partitions is configured',
@@ -364,6 +390,8 @@ describe('the advice of a finding solves it', () => {
             restart('n3', {
               env: { ...eager, RESTATE_DEFAULT_REPLICATION: '2', RESTATE_GOSSIP_FAILURE_THRESHOLD: '12' },
             }),
+          // It refers to the previous finding.
+          byHand: {},
         },
         {
           fault: 'A node has another setting than the others',

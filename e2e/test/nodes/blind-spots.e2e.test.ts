@@ -258,6 +258,7 @@ describe('one of three nodes', () => {
     await registerService(cluster.node('n1'), service)
     await solve(cluster, {
       args: [],
+      counters: 'before-fault',
       faults: [
         {
           fault: 'A node has lost its partition store, and the snapshots are damaged',

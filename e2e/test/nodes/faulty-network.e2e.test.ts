@@ -22,7 +22,7 @@ describe.skipIf(reason !== undefined)(
     let cluster: LocalCluster
     /** Neither of these nodes leads the metadata store. Otherwise, the other one would be cut off from it. */
     let ends: readonly [string, string]
-    const { ctl, idOf, ledBy } = operatorOf(() => cluster)
+    const { ctl, ledBy } = operatorOf(() => cluster)
 
     beforeAll(async () => {
       cluster = await startCluster({ driver: 'containers', nodes: 3 })
@@ -58,7 +58,6 @@ describe.skipIf(reason !== undefined)(
 
     it('leads to the node that the others cannot reach, and lets the metadata store continue without it', async () => {
       const node = cluster.node(ends[0])
-      const id = await idOf(node.name)
       const config = fixture('faulty-network.yaml')
       await writeFile(
         config,
@@ -83,7 +82,8 @@ describe.skipIf(reason !== undefined)(
                 await ctl('partitions', 'leadership', 'unfreeze', '0')
               }
             },
-            choices: { NODE: id },
+            // The same network.
+            byHand: {},
           },
         ],
       })

@@ -1,5 +1,4 @@
 import { type LocalCluster, startCluster } from '@restate-preflight/local-cluster'
-import { counterIn } from '@restate-preflight/local-cluster/harness'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { eventually } from '../../src/eventually.ts'
 import { operatorOf } from '../../src/operator.ts'
@@ -36,6 +35,7 @@ describe('three nodes in one region', () => {
     await cluster.provision({ partitions: 2, partitionReplication: '{region: 2}' })
     await expectOnlyCause(ofPartitions, 'consistency/partition-has-epoch epoch-missing')
     await solve(cluster, {
+      counters: 'after-repair',
       faults: [{ fault: 'Partitions need two regions, and all nodes are in one', finds: [ofPartitions] }],
     })
     await cluster.waitUntilServing({ settled: false })
@@ -45,10 +45,10 @@ describe('three nodes in one region', () => {
     ['{region: 2}', 'Logs need two regions, and all nodes are in one'],
     ['4', 'Logs need four copies, and there are three nodes'],
   ])('stop with the log replication %s, until the advice is followed', async (replication, fault) => {
-    await operatorOf(() => cluster).ctl('config', 'set', '--log-replication', replication)
-    await expectOnlyCause(ofLogs, 'consistency/logs-open cannot-reopen')
-    await solve(cluster, { faults: [{ fault, finds: [ofLogs] }] })
-    await using counter = await counterIn(cluster)
-    await counter.callAll(cluster.node('n1'), 120_000)
+    const provoke = async () => {
+      await operatorOf(() => cluster).ctl('config', 'set', '--log-replication', replication)
+      await expectOnlyCause(ofLogs, 'consistency/logs-open cannot-reopen')
+    }
+    await solve(cluster, { counters: 'before-fault', faults: [{ fault, finds: [ofLogs], provoke }] })
   })
 })

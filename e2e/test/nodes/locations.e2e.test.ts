@@ -59,6 +59,7 @@ describe('a cluster with data in two zones', () => {
     await solve(cluster, {
       ask: ['n1'],
       args: ['consistency/*'],
+      counters: 'after-repair',
       faults: [
         {
           fault: 'Data is replicated over zones, and a log server of the new cluster has none',
@@ -99,6 +100,7 @@ describe('a cluster with data in two zones', () => {
     await solve(cluster, {
       ask: ['n1'],
       args: ['consistency/nodesets-span-locations', 'consistency/replica-set-complete'],
+      counters: 'before-fault',
       faults: [
         {
           fault: 'A node starts with the location of another zone',
@@ -126,6 +128,7 @@ describe('a cluster with data in two zones', () => {
     await solve(cluster, {
       ask: ['n1'],
       args: ['consistency/*'],
+      counters: 'before-fault',
       faults: [
         {
           fault: 'Data is in two zones, and logs need both',

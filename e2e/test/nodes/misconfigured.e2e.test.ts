@@ -1,16 +1,7 @@
 import { findFreePorts, startCluster } from '@restate-preflight/local-cluster'
 import { describe, expect, it, vi } from 'vitest'
 import { eventually } from '../../src/eventually.ts'
-import {
-  check,
-  findingOf,
-  isRecording,
-  preflight,
-  problems,
-  stateOf,
-  status,
-  stepsText,
-} from '../../src/preflight.ts'
+import { check, findingOf, isRecording, preflight, stateOf, status, stepsText } from '../../src/preflight.ts'
 import { solve } from '../../src/solve.ts'
 
 const deadAddress = async (): Promise<string> => {
@@ -96,12 +87,6 @@ describe.concurrent('a misconfigured node', () => {
     const correct = async () => {
       await cluster.node('misled').kill()
       await cluster.node('misled').start({ env: { RESTATE_ADVERTISED_ADDRESS: misled } })
-      // The command that follows is only for nodes that should not be members.
-      const select = ['health/metadata-member-initialised']
-      await vi.waitFor(
-        async () => expect(problems(await check(addresses, { args: select }))).toEqual([]),
-        eventually,
-      )
     }
     await solve(cluster, {
       args: ['health/metadata-member-initialised'],

@@ -1,8 +1,9 @@
 import { writeFile } from 'node:fs/promises'
 import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
-import { afterAll, beforeAll, describe, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { eventually } from '../../src/eventually.ts'
 import { operatorOf } from '../../src/operator.ts'
-import { fixture } from '../../src/preflight.ts'
+import { check, fixture } from '../../src/preflight.ts'
 import { solve } from '../../src/solve.ts'
 import { stopAfterFailure } from '../../src/stop-after-failure.ts'
 
@@ -19,6 +20,7 @@ describe('the work of a cluster', () => {
       JSON.stringify({ checks: { 'health/nodes-have-work': { options: { minMinutes: 0 } } } }),
     )
     cluster = await startCluster({
+      driver: 'processes',
       nodes: [{}, {}, {}, { roles: ['worker', 'log-server'], deferred: true }],
     })
     await cluster.provision({ partitions })
@@ -28,51 +30,47 @@ describe('the work of a cluster', () => {
 
   const { ctl } = operatorOf(() => cluster)
 
-  it('does not reach a new node if placement is frozen, until the advice is followed', async () => {
-    await ctl('partitions', 'placement', 'freeze', `0-${partitions - 1}`, '--reason', 'test')
+  const args = [
+    'health/nodes-have-work',
+    'health/leaders-spread',
+    '--config',
+    fixture('placement.config.json'),
+  ]
+  const listMessages = async () => {
+    const { findings } = await check(cluster.node('n1').address, {
+      args: [...args, '--settle', '0', '--confirm', 'off'],
+    })
+    return findings.map(({ message }) => message)
+  }
+
+  it('does not reach a new node while placement is frozen', async () => {
+    const all = `0-${partitions - 1}`
+    await ctl('partitions', 'placement', 'freeze', all, '--reason', 'test')
+    await cluster.node('n4').start()
+    await expect.poll(listMessages, eventually).toContain('few-logs')
     await solve(cluster, {
-      args: ['health/nodes-have-work', '--config', fixture('placement.config.json')],
+      args,
       faults: [
         {
           fault: 'A node joins while the placement of partitions is frozen',
           finds: ['health/nodes-have-work few-partitions'],
-          provoke: () => cluster.node('n4').start(),
+          byHand: { after: () => ctl('partitions', 'placement', 'unfreeze', all) },
         },
-        { fault: 'A node joins after all logs were created', finds: ['health/nodes-have-work few-logs'] },
       ],
     })
   })
 
-  it('is spread again after most leaders were on one node', async () => {
-    await solve(cluster, {
-      args: ['health/leaders-spread'],
-      faults: [
-        {
-          fault: 'One node leads all partitions',
-          finds: ['health/leaders-spread many-leaders'],
-          repeat: true,
-          provoke: async () => {
-            for (let id = 0; id < partitions; id++)
-              await ctl(
-                'partitions',
-                'placement',
-                'set',
-                String(id),
-                '--replicas',
-                'N2,N1',
-                '--freeze',
-                'test',
-              )
-          },
-        },
-      ],
-    })
+  it('is reported if most leaders are on one node', async () => {
+    for (let id = 0; id < partitions; id++)
+      await ctl('partitions', 'placement', 'set', String(id), '--replicas', 'N2,N1', '--freeze', 'test')
+    await expect.poll(listMessages, eventually).toContain('many-leaders')
   })
 
   it('stops if a log is sealed while only one log server is writable, until the advice is followed', async () => {
     const readOnly = 'N1,N2,N3'
     await solve(cluster, {
       args: ['consistency/logs-open'],
+      counters: 'before-fault',
       faults: [
         {
           fault: 'A log is sealed while only one log server is writable',

@@ -28,6 +28,7 @@ it('the advice for single nodes solves it', async () => {
   })
   await cluster.waitUntilServing({ settled: false })
   await solve(cluster, {
+    counters: 'before-fault',
     faults: [
       {
         fault: 'New logs use the log provider for a single node',
