@@ -166,6 +166,11 @@ const builderOf = (
       subject = clusterSubject,
     ) => {
       const present = table.get(fact.id)?.get(subject)
+      const [example] = table.get(fact.id)?.keys() ?? []
+      if (present === undefined && subject === clusterSubject && example !== undefined)
+        throw new Error(
+          `${fact.id} has a value for each ${fact.per}. Pass the ${fact.per} as the last argument, such as '${example}'.`,
+        )
       if (present?.status !== 'collected')
         throw new Error(`the snapshot has no value for ${fact.id} of ${subject}`)
       return builder.set(fact, change(present.value as FactValue<D>), subject)

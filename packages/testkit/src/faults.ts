@@ -48,7 +48,7 @@ const unreadNeeds = (check: Check, snapshots: readonly Snapshot[]): readonly str
   if (!needs.every(([, { id }]) => isHeld(id))) return []
   const asked = new Set(snapshots.flatMap((snapshot) => askedFor(check, observe(check, snapshot))))
   return needs
-    .filter(([, { id }]) => !asked.has(id))
+    .filter(([, { id }]) => !asked.has(id) && id !== facts.step.id)
     .map(
       ([need]) =>
         `${check.id} never reads the fact "${need}" in these snapshots. Add a snapshot in which it does.`,
@@ -73,7 +73,9 @@ const complaintsOn = (check: Check, snapshot: Snapshot): readonly Complaint[] =>
     if (!asked.has(need)) return []
     const subjects = Object.keys(snapshot.facts[fact.id] ?? {})
     if (subjects.length === 0) return complaintsAboutAbsent(check, need, sound)
-    const single = subjects.length > 1 ? subjects.slice(0, maxSubjects) : []
+    // Removing the entry of a node that is already down would make the fact look complete.
+    const read = subjects.filter((subject) => snapshot.facts[fact.id]?.[subject]?.status === 'collected')
+    const single = subjects.length > 1 ? read.slice(0, maxSubjects) : []
     const trials = [
       ...faultCatalogue.map((fault) => ({ need, fault, sound, subject: undefined })),
       ...single.flatMap((subject) => singleFaults.map((fault) => ({ need, fault, sound, subject }))),

@@ -1,5 +1,12 @@
 import assert from 'node:assert/strict'
-import type { Plugin } from '@restate-preflight/core'
+import { type Plugin, PreflightError } from '@restate-preflight/core'
+import {
+  acceptPlugin,
+  collectorsOf,
+  refuseDuplicateChecks,
+  resolveOptions,
+} from '@restate-preflight/core/host'
+import { validRange } from 'semver'
 import { built, type Input } from './check-table.ts'
 import type { TestRunner } from './check-tester.ts'
 import { faults } from './faults.ts'
@@ -14,14 +21,21 @@ export interface PluginTestOptions {
 }
 
 /**
- * Tests all checks of a plugin: they must handle unavailable facts, give stable results, and have complete documentation, if the
- * plugin has any.
+ * Validates a plugin as the command does, and tests all its checks: they must handle unavailable facts, give stable results, and have
+ * complete documentation, if the plugin has any.
  */
 export const testPlugin = (
   { describe, it }: AsyncTestRunner,
   plugin: Plugin,
   { snapshots = [] }: PluginTestOptions = {},
 ): void => {
+  const refusal = findRefusal(plugin)
+  describe('the plugin', () => {
+    it('can be loaded', () => {
+      if (refusal !== null) assert.fail(refusal)
+    })
+  })
+  if (refusal !== null) return
   const clusters = [...sampleClusters(), ...snapshots.map(built)]
   for (const check of plugin.checks) {
     describe(check.id, () => {
@@ -37,6 +51,19 @@ export const testPlugin = (
         assert.deepEqual(docs(check, await plugin.page?.(check.id)), [])
       })
     })
+  }
+}
+
+/** Why the command would refuse the plugin with any configuration; null if it would not. */
+const findRefusal = (plugin: Plugin): string | null => {
+  try {
+    acceptPlugin(plugin, 'the plugin', (range) => validRange(range) !== null)
+    refuseDuplicateChecks([plugin])
+    for (const { options } of [...plugin.checks, ...collectorsOf(plugin.checks)]) resolveOptions(options, {})
+    return null
+  } catch (error) {
+    if (!PreflightError.is(error)) throw error
+    return `${error.message} (${error.code})`
   }
 }
 

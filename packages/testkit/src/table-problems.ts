@@ -1,4 +1,4 @@
-import type { Check, Message } from '@restate-preflight/core'
+import { type Check, facts, type Message } from '@restate-preflight/core'
 import { placeholdersIn, textsIn } from '@restate-preflight/core/host'
 import { snapshotOf, type Case, type CheckTable, type ExpectedFinding } from './check-table.ts'
 
@@ -84,10 +84,10 @@ const unknownData = (message: Message, { data = {}, message: id }: ExpectedFindi
     .filter((name) => !textsIn(message).flatMap(placeholdersIn).includes(name))
     .map((name) => `asserts "${name}" in its data, but the message "${id}" does not have this placeholder`)
 
-/** A check can use a fact under two names. */
+/** A check can use a fact under two names. Declaring `facts.step` decides where a check runs, even if it is not read. */
 const unread = (check: Check, { reads }: Covered): readonly string[] => {
   const read = new Set(Object.entries(check.facts).flatMap(([name, { id }]) => (reads.has(name) ? [id] : [])))
   return Object.entries(check.facts)
-    .filter(([, { id }]) => !read.has(id))
+    .filter(([, { id }]) => !read.has(id) && id !== facts.step.id)
     .map(([name]) => `no case reads the fact "${name}". Add a case or remove the fact.`)
 }

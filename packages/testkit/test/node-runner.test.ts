@@ -12,6 +12,6 @@ it('tables of checks run under node --test, and can fail there', { timeout: 60_0
     { encoding: 'utf8', timeout: 30_000, env },
   )
   const counts = [...stdout.matchAll(/^# ((?:pass|fail) \d+)$/gm)].map(([, text]) => text)
-  expect({ status, counts }).toEqual({ status: 1, counts: ['pass 7', 'fail 1'] })
+  expect({ status, counts }).toEqual({ status: 1, counts: ['pass 8', 'fail 1'] })
   expect(stdout).toContain('not ok 2 - finds a node that knows none')
 })

@@ -3,13 +3,7 @@ import { existsSync } from 'node:fs'
 import { basename, isAbsolute, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { PreflightError, type Plugin } from '@restate-preflight/core'
-import {
-  codeOf,
-  messageOf,
-  pluginApiVersion,
-  pluginDefect,
-  unloadableOnThisNode,
-} from '@restate-preflight/core/host'
+import { acceptPlugin, codeOf, messageOf, unloadableOnThisNode } from '@restate-preflight/core/host'
 import { isVersionRange } from '../judge/applies.ts'
 import { TimeLimitReached, withTimeLimit } from '../judge/time-limit.ts'
 import { importFile } from './import-file.ts'
@@ -45,7 +39,7 @@ export const loadPlugins = (
 
 const loadPlugin = async (specifier: PluginSpecifier, host: PluginHost): Promise<Plugin> => {
   const translated = async (value: unknown, name: string): Promise<Plugin> =>
-    accept((await host.translate?.(value, name)) ?? value, name)
+    acceptPlugin((await host.translate?.(value, name)) ?? value, name, isVersionRange)
   if (typeof specifier !== 'string') return translated(specifier, nameOf(specifier))
   const builtin = host.builtin[specifier]
   if (builtin !== undefined) return builtin()
@@ -58,38 +52,6 @@ const loadPlugin = async (specifier: PluginSpecifier, host: PluginHost): Promise
 
 const nameOf = (value: unknown): string =>
   typeof value === 'object' && value !== null && 'name' in value ? String(value.name) : 'a configured plugin'
-
-const accept = (value: unknown, specifier: string): Plugin => {
-  const refuse = (defect: string | null): void => {
-    if (defect === null) return
-    throw new PreflightError('RP1104', `${specifier}: ${defect}`, { target: specifier })
-  }
-  refuse(pluginDefect(value))
-  const plugin = value as Plugin
-  if (plugin.apiVersion !== pluginApiVersion) throw otherVersion(plugin, specifier)
-  refuse(unknownRange(plugin))
-  return plugin
-}
-
-const unknownRange = ({ checks }: Plugin): string | null => {
-  const wrong = checks.find(
-    ({ applies }) => applies?.restate !== undefined && !isVersionRange(applies.restate),
-  )
-  return wrong === undefined
-    ? null
-    : `check "${wrong.id}": applies.restate is "${wrong.applies.restate}"; use a version range, such as >=1.7`
-}
-
-const otherVersion = ({ name, version, apiVersion }: Plugin, specifier: string): PreflightError => {
-  const message = `${specifier} (${name} ${version}) uses plugin API ${apiVersion}, but this version of restate-preflight supports plugin API ${pluginApiVersion}`
-  return new PreflightError('RP1105', message, {
-    target: specifier,
-    fix:
-      apiVersion > pluginApiVersion
-        ? `Update restate-preflight, or install a version of ${name} that was built for plugin API ${pluginApiVersion}.`
-        : `Update ${name} to a version that was built for plugin API ${pluginApiVersion}.`,
-  })
-}
 
 /**
  * The file of a plugin that is not built in.

@@ -19,6 +19,7 @@ import {
   neededFacts,
   onlyForSteps,
   pluginOf,
+  refuseDuplicateChecks,
 } from '@restate-preflight/core/host'
 import { matchesPattern } from './matches-pattern.ts'
 
@@ -106,7 +107,7 @@ export const leftOutTexts = {
  */
 export const planChecks = (plugins: readonly Plugin[], selection: Selection): Plan => {
   const checks = plugins.flatMap((plugin) => plugin.checks)
-  refuseDuplicates(plugins)
+  refuseDuplicateChecks(plugins)
   const { advisory = [], counted = [] } = selection
   for (const selector of [...selection.select, ...selection.skip])
     if (!advisory.includes(selector)) refuseUnmatched(selector, checks)
@@ -186,21 +187,4 @@ export const matchesSelector = (selector: string, check: Check): boolean => {
 const refuseUnmatched = (selector: string, checks: readonly Check[]): void => {
   if (checks.some((check) => matchesSelector(selector, check))) return
   throw new PreflightError('RP1002', `no check matches "${selector}"`, { target: selector })
-}
-
-const refuseDuplicates = (plugins: readonly Plugin[]): void => {
-  const owners = new Map<string, string>()
-  for (const plugin of plugins) {
-    for (const { id } of plugin.checks) {
-      const owner = owners.get(id)
-      if (owner !== undefined) {
-        const where =
-          owner === plugin.name
-            ? `${owner} defines ${id} twice`
-            : `${owner} and ${plugin.name} both define ${id}`
-        throw new PreflightError('RP1106', where, { target: id })
-      }
-      owners.set(id, plugin.name)
-    }
-  }
 }
