@@ -1,5 +1,4 @@
-import { dayMs } from '@restate-preflight/core/host'
-import parse from 'parse-duration'
+import { dayMs, restateDurationMs } from '@restate-preflight/core/host'
 
 /** Timers of Node.js fire immediately if they exceed 24.8 days. The rest is room for timeouts that are added up. */
 const longestDays = 14
@@ -19,30 +18,10 @@ export const parseDuration = (value: string): number | null => {
 
 /** Parses a period that no timer waits for, such as `90d`. It may be up to 100 years long. */
 export const parsePeriod = (value: string): number | null => {
-  const ms = parseText(value)
+  const ms = restateDurationMs(value)
   return Number.isInteger(ms) && ms > 0 && ms <= longestPeriodMs ? ms : null
 }
 
 /** Parses a duration, or 0 with or without a unit, which means no waiting. */
 export const parseWait = (value: string | 0): number | null =>
-  value === 0 || /^0+$/.test(value.trim()) || parseText(value) === 0 ? 0 : parseDuration(value)
-
-const part = /(\d+(?:\.\d+)?|\.\d+) *(\p{L}+)(?:,? +(?:and +)?)?/guy
-const iso8601 = /^P(?:\d+W)?(?:\d+D)?(?:T(?:\d+H)?(?:\d+M)?(?:[\d.]+S)?)?$/
-
-/**
- * The library skips what it does not know, and reads `1,5h` as 15 hours. So it gets only a number and its unit at a time. `M` is refused,
- * because it means months in some tools and minutes in others.
- */
-const parseText = (written: string): number => {
-  const trimmed = written.trim().replaceAll(/\s/g, ' ')
-  const text = iso8601.test(trimmed) ? trimmed.replaceAll(/[PT]/g, '').toLowerCase() : trimmed
-  const parts = [...text.matchAll(part)]
-  if (text === '' || parts.map(([all]) => all).join('') !== text) return Number.NaN
-  const sum = parts.reduce(
-    (ms, [, amount, unit]) => ms + Number(amount) * ((unit === 'M' ? null : parse(`1${unit}`)) ?? Number.NaN),
-    0,
-  )
-  // In floating point, 0.3 s is 299.99999999999994 ms.
-  return Math.round(sum * 1000) / 1000
-}
+  value === 0 || /^0+$/.test(value.trim()) || restateDurationMs(value) === 0 ? 0 : parseDuration(value)

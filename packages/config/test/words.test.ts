@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { formatDuration } from '@restate-preflight/core/host'
+import { formatDuration, restateDurationMs } from '@restate-preflight/core/host'
 import { nearestWord, parseDuration } from '../src/index.ts'
 import { asAddresses, asTruth } from '../src/parse-text.ts'
 
@@ -25,6 +25,7 @@ describe('parseDuration', () => {
     ['PT1H30M', 5_400_000],
   ])('reads %j as %i ms', (value, ms) => {
     expect(parseDuration(value)).toBe(ms)
+    expect(restateDurationMs(value)).toBe(ms)
   })
 
   it.each([
@@ -121,4 +122,18 @@ it.each([
   ['False', false],
 ])('a variable with the value %s is %s', (text, value) => {
   expect(asTruth(text)).toEqual({ ok: true, value })
+})
+
+it.each([
+  ['2w', 1_209_600_000],
+  ['30d 1ms', 2_592_000_001],
+  ['1.1h', 3_960_000],
+  ['1ms 500µs 20ns', 1.50002],
+  ['0s', 0],
+  ['0', 0],
+  ['14', NaN],
+  ['1M', NaN],
+  ['', NaN],
+])('the helper for checks reads the duration "%s" as %d ms', (text, ms) => {
+  expect(restateDurationMs(text)).toBe(ms)
 })

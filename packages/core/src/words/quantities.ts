@@ -1,3 +1,4 @@
+import parse from 'parse-duration'
 import { counted } from './words.ts'
 
 /** An hour in milliseconds. */
@@ -67,16 +68,26 @@ const elapsedUnits = [
   { ...minute, next: null },
 ] as const
 
-const unitMs = new Map(
-  Object.entries({ d: 86_400_000, h: 3_600_000, m: 60_000, s: 1_000, ms: 1, µs: 1e-3, ns: 1e-6 }),
-)
+const durationPart = /(\d+(?:\.\d+)?|\.\d+) *(\p{L}+)(?:,? +(?:and +)?)?/guy
+const iso8601 = /^P(?:\d+W)?(?:\d+D)?(?:T(?:\d+H)?(?:\d+M)?(?:[\d.]+S)?)?$/
 
-/** Parses a duration as Restate prints it, for example `1d 12h`. NaN for any other text. */
-export const restateDurationMs = (text: string): number =>
-  text.split(' ').reduce((sum, part) => {
-    const [, amount, unit = ''] = /^([\d.]+)(\D+)$/.exec(part) ?? []
-    return sum + Number(amount) * (unitMs.get(unit) ?? NaN)
-  }, 0)
+/** Parses a duration of Restate or of the configuration, such as `1d 12h`, `2w`, `5 min`, `PT5M` or `0`. NaN for any other text. */
+export const restateDurationMs = (written: string): number => {
+  const trimmed = written.trim().replaceAll(/\s/g, ' ')
+  if (/^0+$/.test(trimmed)) return 0
+  const text = iso8601.test(trimmed) ? trimmed.replaceAll(/[PT]/g, '').toLowerCase() : trimmed
+  // The library skips what it does not know, and reads `1,5h` as 15 hours. So it only gets one unit at a time.
+  const parts = [...text.matchAll(durationPart)]
+  if (text === '' || parts.map(([all]) => all).join('') !== text) return NaN
+  let sum = 0
+  for (const [, amount, unit] of parts) {
+    // `M` means months in some tools and minutes in others.
+    if (unit === 'M') return NaN
+    sum += Number(amount) * (parse(`1${unit}`) ?? NaN)
+  }
+  // In floating point, 1.1 h is 3960000.0000000005 ms.
+  return Number(sum.toPrecision(15))
+}
 
 /** `1,204`. Intl takes too long to load. */
 export const withSeparators = (count: number): string => String(count).replaceAll(/\B(?=(?:\d{3})+$)/g, ',')
