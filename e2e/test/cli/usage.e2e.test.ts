@@ -203,7 +203,8 @@ describe('a hint', () => {
   const config = 'restate-preflight.config.yaml'
 
   it.each([
-    ['gate pre-deploy ./deploy.sh', config, staging, 2, /put it after --/],
+    ['gate pre-deploy ./deploy.sh', config, staging, 2, /put it after --, for example: gate pre-deploy -- /],
+    ['gate pre-deploy --', config, staging, 2, /Put it after --, for example: gate pre-deploy -- /],
     ['check staging', config, staging, 2, /use --cluster staging/],
     [
       'config print',

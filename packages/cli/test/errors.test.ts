@@ -16,6 +16,13 @@ describe('an error on stderr', () => {
     expect(describeError(error, ['can-i'], plain)).toContain('\n  : :error::X [31mRED # #[error].\n')
   })
 
+  it('has no remains of the colors of oclif', () => {
+    const error = new CLIError(
+      'The following error occurred:\n  \u001b[2mMissing required flag reason\u001b[22m',
+    )
+    expect(describeError(error, ['waiver', 'add'], plain)).toContain('\n  Missing required flag --reason\n')
+  })
+
   it('breaks between words in a terminal, and keeps its command in one line', () => {
     const error = new PreflightError('RP1007', 'The value of this flag is not a duration.')
     expect(describeError(error, ['check'], { ...plain, isTerminal: true, width: 30 })).toContain(
@@ -157,6 +164,8 @@ describe('invalid usage', () => {
 describe('an unknown flag', () => {
   it.each([
     [['--adress', 'x'], 'Unknown flag --adress. Did you mean --address?'],
+    [['--json'], 'Unknown flag --json. Choose a format with -o, for example: -o json'],
+    [['--format=junit'], 'Unknown flag --format. Choose a format with -o, for example: -o json'],
     [['--zzz', '--fail-no=high'], 'Unknown flag --zzz.\n  Unknown flag --fail-no. Did you mean --fail-on?'],
   ])('%j suggests a similar one', async (argv, message) => {
     const error = await parse(argv, { flags: commands.check.flags }).catch((thrown: unknown) => thrown)

@@ -1,3 +1,4 @@
+import { stripVTControlCharacters } from 'node:util'
 import * as Errors from '@oclif/core/errors'
 import { nearestWord } from '@restate-preflight/config'
 import { preflight, PreflightError, type Action, type ErrorRecord } from '@restate-preflight/core'
@@ -77,7 +78,7 @@ const hasStrayWords = (error: unknown): boolean =>
 
 const usageRecord = (error: Error): ErrorRecord => {
   // oclif repeats arguments, and the URL of a history can contain a password.
-  const message = error.message.replaceAll(/\w+:\/\/\S+/g, withoutCredentials)
+  const message = stripVTControlCharacters(error.message).replaceAll(/\w+:\/\/\S+/g, withoutCredentials)
   const unknown = unknownCommand(message)
   if (unknown === undefined) {
     const text = hasUnknownFlags(error) ? unknownFlagsText(error) : usageMessage(message)
@@ -110,7 +111,9 @@ const hasWords = (name: string, typed: string): boolean =>
 /** The error of oclif for unknown flags, with the flags of the command. */
 interface UnknownFlags extends Error {
   readonly flags: readonly string[]
-  readonly parse: { readonly input: { readonly flags: object } }
+  readonly parse: {
+    readonly input: { readonly flags: Readonly<Record<string, { readonly helpValue?: string }>> }
+  }
 }
 
 const hasUnknownFlags = (error: Error): error is UnknownFlags => error.message.startsWith('Nonexistent flag')
@@ -119,6 +122,9 @@ const unknownFlagsText = ({ flags, parse }: UnknownFlags): string =>
   flags
     .map((flag) => {
       const [typed = ''] = flag.split('=')
+      const hasFormats = parse.input.flags['output']?.helpValue?.startsWith('FORMAT') === true
+      if (hasFormats && ['--json', '--format'].includes(typed))
+        return `Unknown flag ${typed}. Choose a format with -o, for example: -o json`
       const known = Object.keys(parse.input.flags).map((name) => `--${name}`)
       const nearest = nearestWord(typed, known)
       return `Unknown flag ${typed}.${nearest === null ? '' : ` Did you mean ${nearest}?`}`

@@ -1,6 +1,7 @@
 import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
 import { PreflightError } from '@restate-preflight/core'
+import { shellWord } from '@restate-preflight/core/host'
 import { formatNames } from '@restate-preflight/reporters/formats'
 import { prepareForGate } from '../../check/prepare.ts'
 import { formatsFor } from '../../compat/formats.ts'
@@ -89,7 +90,10 @@ export default class Gate extends PreflightCommand {
     const { flags, argv } = await this.parse(Gate, own)
     // An unset variable after the dashes must not look like a deployment.
     if (hasDashes && command.length === 0 && !flags.explain)
-      throw new PreflightError('RP1007', 'Missing command. Put it after --, for example: gate -- ./deploy.sh')
+      throw new PreflightError(
+        'RP1007',
+        `Missing command. Put it after --, for example: ${writeExample(argv)}`,
+      )
     const loaded = await this.readConfig(flags)
     const settings = this.settingsOfWords(loaded, flags, argv)
     const outputs =
@@ -119,6 +123,13 @@ export default class Gate extends PreflightCommand {
 /** Without the dashes, the words of a command are taken for checks. npm's wrappers for PowerShell can remove the dashes. */
 const withDashesHint = (error: unknown, words: readonly unknown[]): unknown => {
   if (!PreflightError.is(error) || error.target === null || !words.includes(error.target)) return error
-  const hint = 'To run a command, put it after --, for example: gate -- ./deploy.sh'
+  // A misspelled profile is not a command.
+  if (error.code === 'RP1003') return error
+  const example = writeExample(words.slice(0, words.indexOf(error.target)))
+  const hint = `To run a command, put it after --, for example: ${example}`
   return new PreflightError(error.code, `${error.message}\n${hint}`, { target: error.target })
 }
+
+/** Keeps the profile or the checks, because a gate without them has other rules. */
+const writeExample = (selected: readonly unknown[]): string =>
+  ['gate', ...selected.map((word) => shellWord(String(word))), '--', './deploy.sh'].join(' ')
