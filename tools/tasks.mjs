@@ -113,6 +113,11 @@ const benchmarks = {
     needs: ['cli', 'binaries'],
     command: `${source} bench/configure.ts`,
   },
+  findings: {
+    about: 'measures a custom check with 10,000 findings',
+    needs: ['cli', 'binaries'],
+    command: `${source} bench/findings.ts`,
+  },
   deployments: {
     about: 'measures the commands with 5,000 deployments',
     needs: ['cli', 'binaries'],

@@ -61,7 +61,7 @@ const misdeeds: readonly Misdeed[] = [
   ['throws', `throw new Error('boom')`, /RP7001.*boom/],
   ['throws-nothing', `throw undefined`, /RP7001/],
   ['hangs', `for (;;);`, /RP7002/],
-  ['floods', `for (let i = 0; i < 1_000_000; i++) report('odd', { text: i })`, /RP7003.*more than 100/],
+  ['floods', `for (let i = 0; i < 1_000_000; i++) report('odd', { text: i })`, /RP7003.*more than 10000/],
   ['invents-a-severity', `report('odd', { text: 1 }, { severity: 'dire' })`, /RP7001.*dire/],
   ['forgets-a-value', `report('odd', {})`, /RP7001.*\{text\}/],
   ['changes-a-fact', `facts.configuration.nodes.length = 0`, /RP7001/],

@@ -19,6 +19,9 @@ import { targetsOf } from './targets.ts'
 /** This file, as stack traces name it. The first stack trace of a process is slow, and most runs need none. */
 export const contextFile = (): string => fileThatCreated(new Error('here'))
 
+/** Further findings of a target get no evidence. It can be a whole fact, which a report would repeat thousands of times. */
+const maxWithEvidence = 100
+
 /** What a context does with findings, and how it ends an evaluation. */
 interface Evaluation {
   readonly add: (draft: FindingDraft) => void
@@ -34,6 +37,7 @@ export const contextFor = (
 ): CheckContext => {
   // Most evaluations report nothing, so the evidence is only built for a finding.
   const cited: (() => readonly Citation[])[] = []
+  let findings = 0
   const definitionOf = (name: PropertyKey): FactDefinition<unknown> => {
     if (typeof name === 'object') {
       const names = Object.keys(check.facts).map((each) => `"${each}"`)
@@ -91,7 +95,8 @@ export const contextFor = (
     if (mistake !== null) throw new TypeError(mistake)
     const { fix = texts.fix ?? [], key = null, severity = check.severity, targets = [target] } = details
     const { magnitude = 1, follows = [], causes, shows } = details
-    const evidence = evidenceOf(cited.flatMap((citations) => citations()))
+    findings += 1
+    const evidence = findings > maxWithEvidence ? [] : evidenceOf(cited.flatMap((citations) => citations()))
     add(
       Object.freeze({
         ...{ ...draft, key, severity, targets, magnitude, evidence, follows },

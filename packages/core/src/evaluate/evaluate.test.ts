@@ -55,7 +55,7 @@ describe('what `run` does', () => {
     const outcome = outcomeOf(({ report }) => {
       for (;;) report('again')
     })
-    expect(outcome).toEqual(error('RP7003', /more than 100 findings for one target/))
+    expect(outcome).toEqual(error('RP7003', /more than 10000 findings for one target/))
   })
 })
 

@@ -16,7 +16,7 @@ import { targetsOf } from './targets.ts'
 import { whyTooOld } from '../versions/too-old.ts'
 
 /** Maximum number of findings for one target. */
-const maxFindingsPerTarget = 100
+const maxFindingsPerTarget = 10_000
 
 /**
  * Evaluates a check for all its targets. Never throws: an exception in the check becomes the outcome `error`. There is no timeout, so
