@@ -1,4 +1,4 @@
-import { facts, type Check, type FactDefinition } from '@restate-preflight/core'
+import { counted, facts, type FactDefinition } from '@restate-preflight/core'
 import { bytesText, markdownTable, requestsOf, typicalSize } from '@restate-preflight/core/host'
 import { factTypes, typeNames, type FactTypes, type NamedType } from './fact-types.ts'
 import { anchorOf, code, escaped, referencePage } from './page.ts'
@@ -6,29 +6,22 @@ import { anchorOf, code, escaped, referencePage } from './page.ts'
 type Definition = FactDefinition<unknown>
 
 /** `docs/reference/facts.md`: the facts, their fields, their requests and their cost. */
-export const factsPage = (
-  root: string,
-  checks: readonly Check[],
-  pageOf: (check: Check) => string,
-): Promise<string> => {
+export const factsPage = (root: string): Promise<string> => {
   const all = Object.entries(facts) as [string, Definition][]
   const types = factTypes(root)
   return referencePage(
     { title: 'Facts', from: 'packages/core/src/facts/facts.ts and cost.ts' },
     'A fact is a piece of data that is read from a cluster. Each check declares the facts that it needs. A run reads each of these facts once. If a fact cannot be read, it is unavailable, and its error shows the reason.',
-    `Costs are for ${typicalSize.nodes} nodes and ${typicalSize.partitions} partitions, for each fact on its own. Facts that need the same request share it.`,
     markdownTable(
-      ['fact', 'per', 'description', 'requests', 'RPCs', 'received'],
-      all.map(([, fact]) => [
-        `[${fact.id}](#${anchorOfFact(fact)})`,
+      ['fact', 'per', 'description'],
+      all.map(([name, fact]) => [
+        `[${code(`facts.${name}`)}](#${anchorOfFact(fact)})`,
         fact.per,
         fact.summary,
-        requestsOf(fact).times,
-        String(requestsOf(fact).cost.rpcs),
-        bytesText(requestsOf(fact).cost.bytes),
       ]),
     ),
-    ...all.flatMap(([name, fact]) => section(name, fact, types, checks, pageOf)),
+    `The costs below are for ${typicalSize.nodes} nodes and ${typicalSize.partitions} partitions, for each fact on its own. Facts that need the same request share it.`,
+    ...all.flatMap(([name, fact]) => section(name, fact, types)),
     '## Types',
     'The types of the data of Restate are in `restate-preflight/model`. A field with `?` can be absent.',
     ...[...types.named.values()]
@@ -57,15 +50,8 @@ const linked = (type: string, { named }: FactTypes): string =>
 
 const anchorOfFact = ({ id }: Definition): string => id.replaceAll('.', '')
 
-const section = (
-  name: string,
-  fact: Definition,
-  types: FactTypes,
-  checks: readonly Check[],
-  pageOf: (check: Check) => string,
-): readonly string[] => {
-  const { calls } = requestsOf(fact)
-  const readers = checks.filter(({ facts }) => Object.values(facts).some(({ id }) => id === fact.id))
+const section = (name: string, fact: Definition, types: FactTypes): readonly string[] => {
+  const { calls, times, cost } = requestsOf(fact)
   return [
     `## ${fact.id}`,
     `${fact.summary.charAt(0).toUpperCase()}${fact.summary.slice(1)}.`,
@@ -76,6 +62,8 @@ const section = (
         ['value', linked(types.values.get(name) ?? '', types)],
         ['read per', fact.per],
         ['calls', calls.map(code).join(', ') || 'none'],
+        ['requests', times],
+        ['cost', `${counted(cost.rpcs, 'RPC')}, ${bytesText(cost.bytes)}`],
         [
           'read',
           fact.costly === true
@@ -84,8 +72,5 @@ const section = (
         ],
       ],
     ),
-    readers.length === 0
-      ? 'No built-in check needs it.'
-      : `Needed by ${readers.map((check) => `[${check.id}](${pageOf(check)})`).join(', ')}.`,
   ]
 }

@@ -130,7 +130,7 @@ it('the page of exit codes has every code once', async () => {
 })
 
 it('the page of facts has every fact with its requests and its fields', async () => {
-  const page = await factsPage(root, [], () => '')
+  const page = await factsPage(root)
   const sections = [...page.matchAll(/^## (.*)$/gm)].map(([, title]) => title)
   expect(sections).toEqual([...Object.values(facts).map(({ id }) => id), 'Types'])
   expect(row(page.slice(page.indexOf('\n## admin.services')), 'value')?.[0]).toContain('[Service](#service)')

@@ -29,7 +29,7 @@ export const referencePages = async (
     ['configuration', configPage(join(root, 'packages/core/src/settings/config.ts'), plugins)],
     ['environment', environmentPage(root, Object.assign({}, ...Object.values(shared)))],
     ['exit-codes', exitCodesPage()],
-    ['facts', factsPage(root, checks, pageOf)],
+    ['facts', factsPage(root)],
     ['fault-matrix', faultMatrixPage(join(root, 'e2e/recorded/faults'), checks, pageOf)],
     ['formats', formatsPage([...reportSchemas().keys()])],
     ['judge', judgePage()],

@@ -24,7 +24,8 @@ export const givenFacts = {
   step: builtInFact<PlannedStep, 'cluster'>({
     id: 'run.step',
     per: 'cluster',
-    summary: 'the question of can-i, plan or the guard; a check that declares it runs only there',
+    summary:
+      'the question of can-i, plan, the guard or gate pre-deploy; a check that declares it runs only there',
     reads: [],
   }),
 } as const
