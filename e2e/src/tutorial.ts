@@ -75,7 +75,7 @@ const withStandIn = (command: string): string => {
   if (command.startsWith('npm install @restatedev/'))
     return `ln -s '${join(root, 'node_modules/@restatedev')}' node_modules/`
   if (command === 'node payments.mjs')
-    return `${command} > service.log 2>&1 &\nuntil : < /dev/tcp/127.0.0.1/9083; do sleep 0.2; done 2> /dev/null`
+    return `${command} > service.log 2>&1 &\nuntil : < /dev/tcp/127.0.0.1/9082; do sleep 0.2; done 2> /dev/null`
   // `set -e` ignores a failure before `&&`.
   return `${command}\ntest $? = 0`
 }

@@ -56,8 +56,7 @@ export const showThreeUses = async (
 }
 
 const configuration = `plugins: [./rules.ts]
-enforceCustomChecks: true
-checks: { acme/payments-private: { required: true } }
+enforceCustomChecks: all
 `
 
 const showAudit = async (cluster: LocalCluster, terminal: Terminal, { calls }: Shop): Promise<void> => {

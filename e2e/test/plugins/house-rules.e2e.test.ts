@@ -112,11 +112,11 @@ describe('a service that breaks a rule', () => {
   beforeAll(async () => void (await developer.register(await cron('pause'))))
 
   it('fails check, and is not left out of pre-deploy silently', async () => {
-    expect(await run(shared, 'check')).toMatch(
+    expect(await run(shared, 'check', '-v')).toMatch(
       /^exit 1: .*Cron\/tick pauses after 5 attempts.*2 of 3 custom checks ran/,
     )
     expect(await run(shared, 'gate', 'pre-deploy', ...nodes(), ...apartFromPace)).toMatch(
-      /^exit 0: .*0 of 3 custom checks ran.*3 checks of acme did not run without `enforceCustomChecks`.*enforceCustomChecks: true checks: acme\/cron-never-pauses: \{.* required: true \}/,
+      /^exit 0: .*0 of 3 custom checks ran.*3 checks of acme did not run without `enforceCustomChecks`.*enforceCustomChecks: all Passed/,
     )
   })
 
@@ -124,7 +124,7 @@ describe('a service that breaks a rule', () => {
     const enforced = { ...shared, enforceCustomChecks: true }
     const gate = ['gate', 'pre-deploy', ...nodes(), ...apartFromPace]
     expect(await run(enforced, ...gate)).toMatch(
-      /^exit 0: .*ADVISORY Cron\/tick pauses.*(?<!of) 3 custom checks ran.*required: true/,
+      /^exit 0: .*ADVISORY Cron\/tick pauses.*(?<!of) 3 custom checks ran.*enforceCustomChecks: all/,
     )
     expect(
       await run({ ...enforced, checks: { 'acme/cron-never-pauses': { required: true } } }, ...gate),
@@ -250,12 +250,21 @@ it('compares a fact with the last run that read it', async () => {
   const config = await withCheck(`
     facts: { count: defineFact('own.count', async ({ http }) => (await http.json('/deployments')).deployments.length) },
     run({ facts, previous, report }) { if (facts.count > previous('count')) report('It grew by ' + (facts.count - previous('count'))) }`)
-  const check = (what: string) => run(config, 'check', what, '--record', '--history', 'history.db')
+  const check = (what: string) => run(config, 'check', what, '-v', '--record', '--history', 'history.db')
   expect(await check('own')).toMatch(/^exit 0: /)
   await developer.register(await cron('kill'))
   for (const profile of ['pre-deploy', 'services'])
     expect(await check(profile)).toContain('0 of 1 custom check ran')
   expect(await check('own')).toMatch(/^exit 1: .*grew by 1/)
+})
+
+it('explains why a comparison has no result in the first recorded run', async () => {
+  const config = await withCheck(`phase: 'compared', facts: { services: facts.services }, run() {}`)
+  const check = (...flags: readonly string[]) => run(config, 'check', ...nodes(), ...flags)
+  const record = ['--record', '--history', 'first.db']
+  expect(await check()).toContain('own/rule can only run with `--record`')
+  expect(await check(...record)).toContain('own/rule had no earlier run to compare with')
+  expect(await check(...record)).toContain('own A 1 passed')
 })
 
 it('shows a rule every setting of the Admin API, before and after a registration', async () => {

@@ -1,4 +1,4 @@
-/** Tries each cell of the table "Does my rule stop the gate?", and each setting that it names. */
+/** Tries each cell of the table of exceptions in the reference of custom checks. */
 import { mkdtemp, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { simulate } from '@restate-preflight/testkit/simulation'
@@ -6,12 +6,21 @@ import { expect, it } from 'vitest'
 import { fixture, preflight } from '../../src/preflight.ts'
 import { pageFile } from '../../src/tutorial.ts'
 
-const page = await readFile(pageFile('how-to/write-a-check.md'), 'utf8')
+const page = await readFile(pageFile('reference/custom-checks.md'), 'utf8')
+
+const columns = [
+  ['check', 'all'],
+  ['check audit', false],
+  ['gate pre-deploy', 'all'],
+  ['gate pre-deploy', true],
+  ['gate pre-deploy', false],
+] as const
 
 it.each([
   ['nodesConfiguration', 'nodes, '],
   ['services', 'services, '],
-  ['step', '[`facts.step`]'],
+  ['step', '`facts.step`'],
+  ['cachedPartitionTable', 'expensive '],
 ])('a rule that reads facts.%s stops the commands of its row', async (fact, title) => {
   await using cluster = await simulate({ services: {} })
   const cwd = await mkdtemp(fixture('rule-'))
@@ -23,26 +32,25 @@ it.each([
       run({ facts, report }) { if (facts.value) report('The rule is broken') },
     })])`,
   )
-  const exitCodeOf = async (command: string, severity: string, settings: readonly string[]) => {
+  const exitCodeOf = async (command: string, severity: string, enforceCustomChecks: boolean | 'all') => {
     const config = {
       plugins: ['./rules.mjs'],
-      enforceCustomChecks: settings.includes('enforceCustomChecks'),
-      checks: { 'acme/rule': { severity, ...(settings.includes('required') && { required: true }) } },
+      enforceCustomChecks,
+      checks: { 'acme/rule': severity },
     }
     await writeFile(join(cwd, 'restate-preflight.config.json'), JSON.stringify(config))
     return (await preflight([...command.split(' '), '-s', cluster.node('n1').address], { cwd })).exitCode
   }
   const row = page.split('\n').find((line) => line.startsWith(`| ${title}`)) ?? expect.unreachable()
   const cells = row.split('|').slice(2)
-  for (const [column, command] of ['check', 'check audit', 'gate pre-deploy'].entries()) {
-    const [severity, ...settings] = cells[column]?.match(/(?<=`)\w+(?=`)/g) ?? []
+  for (const [column, [command, enforced]] of columns.entries()) {
+    const severity = /`(\w+)`/.exec(cells[column] ?? '')?.[1]
+    const label = `${command} with ${enforced}`
     if (severity === undefined) {
-      expect(await exitCodeOf(command, 'critical', ['enforceCustomChecks']), command).toBe(0)
+      expect(await exitCodeOf(command, 'critical', enforced), label).toBe(0)
       continue
     }
-    expect(await exitCodeOf(command, severity, settings), command).toBe(1)
-    expect(await exitCodeOf(command, severity === 'high' ? 'medium' : 'low', settings), command).toBe(0)
-    for (const [index, name] of settings.entries())
-      expect(await exitCodeOf(command, severity, settings.toSpliced(index, 1)), `without ${name}`).toBe(0)
+    expect(await exitCodeOf(command, severity, enforced), label).toBe(1)
+    expect(await exitCodeOf(command, severity === 'high' ? 'medium' : 'low', enforced), label).toBe(0)
   }
 })

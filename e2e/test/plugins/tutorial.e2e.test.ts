@@ -20,7 +20,7 @@ const follow = async (name: string, before?: readonly string[], after?: readonly
   const followed = await followPage(page, folder, before, after)
   if (isRecording) await writeFile(pageFile(name), followed)
   else expect(comparable(followed)).toBe(comparable(page))
-  return { folder, followed, results: followed.match(/^(?:Passed|Failed|Inconclusive|Deployed|✗ No)\b/gm) }
+  return { folder, followed, results: followed.match(/^(?:Passed|Failed|Inconclusive|Deployed)\b/gm) }
 }
 
 // Skipped only without a network namespace, and never with CI=true.
@@ -38,8 +38,8 @@ describe.skipIf(skippedFor(whyNoOwnNetwork()))('on the default ports', () => {
     )
     expect(followed).toContain(await readFile(pageFile('examples/private-payments.ts'), 'utf8'))
     expect(followed).toContain('✔ finds public payments')
-    expect(followed).toContain('the check acme/payments-private would fail')
-    expect(results).toEqual(['Failed', '✗ No', 'Passed', 'Passed'])
+    expect(followed).toContain('To deploy the fix, add `--skip acme/payments-private`')
+    expect(results).toEqual(['Failed', 'Failed'])
     expect(await readFile(join(folder, 'call.txt'), 'utf8')).toContain('not public')
 
     const compiler = createRequire(import.meta.url).resolve('typescript/bin/tsc')

@@ -68,6 +68,8 @@ const gate = async (check: Check, use: Use = {}) => {
 }
 
 const strict = { config: { profiles: { 'pre-deploy': { extends: 'pre-deploy', advisory: [] } } } }
+const all = { config: { enforceCustomChecks: 'all' } } as const
+const exempt = { config: { ...all.config, checks: { [rule.id]: { required: false } } } }
 const heir = {
   profile: 'b',
   config: { profiles: { a: { extends: 'pre-deploy' }, b: { extends: 'a', advisory: [] } } },
@@ -95,6 +97,15 @@ it.each<[string, number, Check, Use]>([
   ['a waived rule about nodes', 0, ofNodes, { waivers: [waiver] }],
   ['a rule about services', 0, ofServices, {}],
   ['a rule about services in a stricter profile', 1, ofServices, heir],
+  ['all, and a rule about services', 1, ofServices, all],
+  ['all, and a rule about services in maintenance', 1, ofServices, { ...all, profile: 'maintenance' }],
+  ['all, and a medium rule', 0, { ...ofServices, severity: 'medium' }, all],
+  ['all, and a rule that is not required', 0, ofServices, exempt],
+  ['all, and a disabled rule', 0, ofServices, { config: { ...all.config, checks: { [rule.id]: 'off' } } }],
+  ['all, and a freeze', 1, freeze, all],
+  ['all, and a freeze in maintenance', 0, freeze, { ...all, profile: 'maintenance' }],
+  ['all, and an optional freeze that throws', 3, { ...throwing, required: false }, all],
+  ['an optional freeze that throws', 0, { ...throwing, required: false }, {}],
   ['no freeze', 0, noFreeze, {}],
   ['a freeze', 1, freeze, {}],
   ['a freeze in an extended profile', 1, freeze, heir],
@@ -178,6 +189,7 @@ describe('a rule that does not stop the gate', () => {
       { config: { checks: { [rule.id]: 'high' } } },
     ],
     ['is required, but mild', mild(ofServices), { config: { checks: { [rule.id]: { required: true } } } }],
+    ['is exempt from all', ofServices, exempt],
     ['is only a note', { ...ofNodes, severity: 'info' }, { profile: 'default' }],
     ['is mild in maintenance', mild(ofServices), { profile: 'maintenance', ...unenforced() }],
     ['is a mild freeze', mild(freeze), unenforced()],
@@ -204,15 +216,11 @@ describe('a rule that does not stop the gate', () => {
     expect(after.report.findings.map(({ check: id }) => id)).toContain(rule.id)
   })
 
-  it('is explained, and all three settings are printed at once', async () => {
+  it('is explained, and all settings are printed at once', async () => {
     expect((await gate(mild(ofServices), unenforced())).report.customChecks).toEqual({
       ran: 0,
       notes: ['0 of 1 custom check ran.', 'acme/rule did not run without `enforceCustomChecks`.'],
-      configuration: [
-        'enforceCustomChecks: true',
-        'checks:',
-        '  acme/rule: { severity: high, required: true }',
-      ],
+      configuration: ['enforceCustomChecks: all', 'checks:', '  acme/rule: { severity: high }'],
     })
   })
 

@@ -20,7 +20,12 @@ import { checkIds } from '../help/check-page.ts'
 import { loadConfiguredPlugins } from '../plugins/configured-plugins.ts'
 import { keepOnceCheap } from '../compat/once-cheap.ts'
 import { strayErrors } from '../plugins/stray-errors.ts'
-import { customChecksIn, enforcing } from '../plugins/custom-plugins.ts'
+import {
+  customChecksIn,
+  enforcesCustomChecks,
+  enforcing,
+  requireCustomChecks,
+} from '../plugins/custom-plugins.ts'
 import { withBaseline } from '../compat/files.ts'
 import { readSourceText } from '../connect/source.ts'
 
@@ -53,7 +58,7 @@ export const prepare = async (
     readonly affordable?: readonly string[]
   } = {},
 ): Promise<Prepared> => {
-  const { skip, counted, checks, costly } = settings
+  const { skip, costly } = settings
   const plugins = await loadConfiguredPlugins(settings)
   await validateChecks(
     loaded,
@@ -61,8 +66,9 @@ export const prepare = async (
     plugins.flatMap((plugin) => collectorsOf(plugin.checks)),
   )
   const collectors = planCollectors(plugins, settings.collectors)
+  const { checks, counted } = requireCustomChecks(settings, plugins, loaded.config)
   const { select, advisory } =
-    loaded.config.enforceCustomChecks === true && !forStep ? enforcing(settings, plugins) : settings
+    enforcesCustomChecks(loaded.config) && !forStep ? enforcing(settings, plugins) : settings
   try {
     const plan = planChecks(plugins, {
       select,
@@ -105,11 +111,11 @@ export const prepareForRestart = (loaded: LoadedConfig, settings: Settings): Pro
  */
 export const prepareForGate = async (loaded: LoadedConfig, settings: Settings): Promise<Prepared> => {
   const prepared = await prepare(loaded, settings)
-  if (loaded.config.enforceCustomChecks !== true || settings.gate !== 'pre-deploy') return prepared
+  if (!enforcesCustomChecks(loaded.config) || settings.gate !== 'pre-deploy') return prepared
   const { planned } = planChecks(prepared.plugins, {
     select: [],
     skip: [],
-    settings: settings.checks,
+    settings: requireCustomChecks(settings, prepared.plugins, loaded.config).checks,
     forStep: true,
   })
   const ofDeployment = planned.filter(({ check }) =>

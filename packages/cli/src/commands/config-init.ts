@@ -19,8 +19,8 @@ const template = `# yaml-language-server: $schema=./node_modules/restate-preflig
 
 # Custom checks: npm packages or paths.
 # plugins: [./my-checks.ts]
-# Also run them in pre-deploy and maintenance. For services, "can-i register" refuses new violations.
-enforceCustomChecks: true
+# A high finding of your rules stops the gate.
+enforceCustomChecks: all
 
 # Lowest severity that fails a check: low, medium, high or critical.
 failOn: high

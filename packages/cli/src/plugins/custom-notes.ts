@@ -1,13 +1,26 @@
 import type { Settings } from '@restate-preflight/config'
 import { agree, type Check, counted, type Finding, list } from '@restate-preflight/core'
 import { compareSeverity, type Judgement, pluginOf, standingOf } from '@restate-preflight/core/host'
-import { type CustomNotes, type PlannedCheck, refusesFrom, type Report } from '@restate-preflight/engine'
+import {
+  type CustomNotes,
+  matchesSelector,
+  type PlannedCheck,
+  refusesFrom,
+  type Report,
+} from '@restate-preflight/engine'
 import type { Prepared } from '../check/prepare.ts'
-import { customChecksIn, isGateProfile } from './custom-plugins.ts'
+import { findBlockedFix } from './blocked-fix.ts'
+import { customChecksIn, enforcesCustomChecks, isGateProfile } from './custom-plugins.ts'
+import { isLeftOutOnPurpose } from './left-out.ts'
 import { type PowerlessCheck, stoppingSettings } from './stopping-settings.ts'
 
 /** Adds to the report of `check` or `gate` which custom checks ran and count. Without custom plugins, it stays as it is. */
-export const withCustomNotes = (report: Report, prepared: Prepared, settings: Settings): Report => {
+export const withCustomNotes = (
+  report: Report,
+  prepared: Prepared,
+  settings: Settings,
+  { isSaved = false }: { readonly isSaved?: boolean } = {},
+): Report => {
   const all = customChecksIn(prepared.plugins)
   if (all.length === 0) return report
   const ran = report.checks.filter(
@@ -21,15 +34,16 @@ export const withCustomNotes = (report: Report, prepared: Prepared, settings: Se
     return { notes, ...(configuration.length > 0 && { configuration }) }
   }
   const shown = gaps.filter(
-    ({ check, isWarning }) => !isWarning && !report.skippedRequired?.checks.includes(check.id),
+    ({ check, isIntended }) => !isIntended && !report.skippedRequired?.checks.includes(check.id),
   )
   const brief = shown.length < gaps.length ? { brief: notesOn(shown) } : {}
-  return { ...report, customChecks: { ran, ...notesOn(gaps), ...brief } }
+  const blockedFix = findBlockedFix(all, report, settings, isSaved)
+  return { ...report, customChecks: { ran, ...notesOn(gaps), ...brief, ...(blockedFix && { blockedFix }) } }
 }
 
 interface GateGap extends Gap, PowerlessCheck {
-  /** Whether its author or the configuration has chosen a severity that does not stop the gate. */
-  readonly isWarning: boolean
+  /** Whether the team has chosen that the check does not run here, or only warns. */
+  readonly isIntended: boolean
 }
 
 const gapInGate = (check: Check, report: Report, prepared: Prepared, settings: Settings): GateGap | null => {
@@ -43,13 +57,21 @@ const gapInGate = (check: Check, report: Report, prepared: Prepared, settings: S
       check,
       findings,
       isSelected: false,
-      isWarning: false,
+      isIntended: isLeftOutOnPurpose(check, prepared, settings),
     }
   const limit = asked === undefined ? settings.failOn : refusesFrom
-  const gap = whyNotCounted(planned, findings, report, limit)
-  return (
-    gap && { ...gap, check, findings, isSelected: true, isWarning: isMeantToWarn(planned, findings, limit) }
-  )
+  const missing = explainMissingResult(check, report)
+  if (missing !== null) return { what: missing, check, findings, isSelected: true, isIntended: false }
+  const gap = whyNotCounted(planned, findings, limit)
+  if (gap === null) return null
+  const isIntended = isMadeAdvisory(planned, settings) || isMeantToWarn(planned, findings, limit)
+  return { ...gap, check, findings, isSelected: true, isIntended }
+}
+
+const isMadeAdvisory = ({ check, advisory }: PlannedCheck, settings: Settings): boolean => {
+  if (advisory !== true) return false
+  if (settings.checks[check.id]?.required === false) return true
+  return settings.advisory.some((selector) => matchesSelector(selector, check))
 }
 
 /** Medium is the default severity, so it only shows an intention if it is configured. */
@@ -155,7 +177,7 @@ const whyNotPlanned = (check: Check, { plan, config }: Prepared, settings: Setti
       what: 'can only run on request',
       advice: (them) => `To run ${them}, name ${them} in ${where('select')}.`,
     }
-  if (reason === 'needs-step' && (settings.gate !== 'pre-deploy' || config.enforceCustomChecks === true))
+  if (reason === 'needs-step' && (settings.gate !== 'pre-deploy' || enforcesCustomChecks(config)))
     return {
       what: 'can only run in can-i, plan, the guard, and `gate pre-deploy` with `enforceCustomChecks`',
     }
@@ -170,20 +192,23 @@ const whyNotPlanned = (check: Check, { plan, config }: Prepared, settings: Setti
   }
 }
 
+const explainMissingResult = ({ id, phase }: Check, report: Report): string | null => {
+  const result = report.checks.find((one) => one.id === id)
+  if (result === undefined) {
+    if (phase !== 'compared') return 'did not run for this report'
+    return report.firstRecordedRun
+      ? 'had no earlier run to compare with'
+      : 'can only run with `--record` or `--since`'
+  }
+  if (result.targets.judged > 0) return null
+  return result.outcome === 'skipped' ? `did not run: ${result.reason}` : 'had no result'
+}
+
 const whyNotCounted = (
-  { check: { id, phase }, advisory }: PlannedCheck,
+  { advisory }: PlannedCheck,
   findings: readonly Finding[],
-  { checks }: Report,
   limit: Settings['failOn'],
 ): Gap | null => {
-  const result = checks.find((one) => one.id === id)
-  if (result === undefined)
-    return {
-      what:
-        phase === 'compared' ? 'can only run with `--record` or `--since`' : 'did not run for this report',
-    }
-  if (result.targets.judged === 0)
-    return { what: result.outcome === 'skipped' ? `did not run: ${result.reason}` : 'had no result' }
   if (advisory)
     return {
       what: 'cannot fail this gate, so that a fix can be deployed',

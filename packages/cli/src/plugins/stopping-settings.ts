@@ -1,9 +1,9 @@
-import { countedChecks, type Settings } from '@restate-preflight/config'
+import type { Settings } from '@restate-preflight/config'
 import type { Check, Config, Finding, Severity } from '@restate-preflight/core'
 import { compareSeverity, isAboutStep, pluginOf } from '@restate-preflight/core/host'
 import { matchesSelector, refusesFrom } from '@restate-preflight/engine'
 import { yamlValue } from '../settings/yaml-value.ts'
-import { isGateProfile, readsServices } from './custom-plugins.ts'
+import { countsIfRequired, enforcesCustomChecks, isGateProfile, readsServices } from './custom-plugins.ts'
 
 /** A custom check that has no say in the gate, with its findings of this run. */
 export interface PowerlessCheck {
@@ -26,9 +26,7 @@ export const stoppingSettings = (
   const ofProfile = powerless.filter(({ check }) => !isAboutStep(check))
   if (ofProfile.length > 0 && settings.failOn === 'never') return []
   const lines: string[] = []
-  const isEnforceable = ({ check, isSelected }: PowerlessCheck): boolean =>
-    !isSelected && (isAboutStep(check) || isGateProfile(settings))
-  if (powerless.some(isEnforceable)) lines.push('enforceCustomChecks: true')
+  if (powerless.some((one) => needsEnforcing(one, settings, config))) lines.push('enforceCustomChecks: all')
 
   const entries = powerless.flatMap((one) => {
     const { id } = one.check
@@ -50,6 +48,15 @@ export const stoppingSettings = (
   return lines
 }
 
+const needsEnforcing = (one: PowerlessCheck, settings: Settings, config: Config): boolean => {
+  if (config.enforceCustomChecks === 'all') return false
+  if (!one.isSelected) return isAboutStep(one.check) || isGateProfile(settings)
+  return needsRequiring(one, settings, config) && settings.checks[one.check.id]?.required === undefined
+}
+
+const needsRequiring = (one: PowerlessCheck, settings: Settings, config: Config): boolean =>
+  isAdvisory(one, settings, config) && countsIfRequired(one.check, settings, config)
+
 /** Repeats what is already set, so that the entry can replace the existing one. Empty if nothing changes. */
 const checkEntry = (one: PowerlessCheck, settings: Settings, config: Config): Entry => {
   const { check } = one
@@ -57,8 +64,7 @@ const checkEntry = (one: PowerlessCheck, settings: Settings, config: Config): En
   const limit = isAboutStep(check) ? refusesFrom : (settings.failOn as Severity)
   const changes: Entry = {}
   if (compareSeverity(severity ?? check.severity, limit) < 0) changes['severity'] = limit
-  if (isAdvisory(one, settings, config) && countsIfRequired(check, settings, config))
-    changes['required'] = true
+  if (required === false && needsRequiring(one, settings, config)) changes['required'] = true
   if (Object.keys(changes).length === 0) return {}
   return {
     ...(severity !== undefined && { severity }),
@@ -103,12 +109,9 @@ const isAdvisory = ({ check, isSelected }: PowerlessCheck, settings: Settings, c
   const { advisory, counted } = settings
   const matches = (selector: string): boolean => matchesSelector(selector, check)
   if (isAboutStep(check) || counted.some(matches)) return false
-  const isEnforced = isGateProfile(settings) && (config.enforceCustomChecks === true || !isSelected)
+  const isEnforced = isGateProfile(settings) && (enforcesCustomChecks(config) || !isSelected)
   return advisory.some(matches) || (isEnforced && advisory.includes('services') && readsServices(check))
 }
-
-const countsIfRequired = ({ id }: Check, { profile }: Settings, config: Config): boolean =>
-  countedChecks(profile, { ...config, checks: { [id]: { required: true } } }, null).includes(id)
 
 /** Other keys of an entry are not printed, because their values may be secrets. */
 const entryLine = (name: string, entry: Entry, hasOtherKeys: boolean): readonly string[] => {

@@ -225,7 +225,10 @@ const config = settings<Config>({
   defaultCluster: text,
   plugins: z.array(plugin),
   builtinPlugins: z.boolean(),
-  enforceCustomChecks: z.boolean(),
+  enforceCustomChecks: accepted(
+    'all, true or false',
+    (value) => value === 'all' || typeof value === 'boolean',
+  ),
   profiles: tableSchema(profile),
   checks: tableSchema(check),
   outages: tableSchema(outage),

@@ -36,8 +36,8 @@ export interface ConfigFile {
   readonly plugins?: readonly string[]
   /** Whether to load the built-in plugins. Default true. */
   readonly builtinPlugins?: boolean
-  /** Whether `pre-deploy`, `maintenance` and the profiles that extend them run all custom checks. Those about services are advisory if `services` is, so that a fix can be deployed. Checks with `facts.step` only run in `gate pre-deploy`. Default false. */
-  readonly enforceCustomChecks?: boolean
+  /** With `all`, a high finding of a custom check also stops `pre-deploy`, `maintenance` and the profiles that extend them: each custom check has `required: true`, unless `checks` sets it to false. With `true`, custom checks run there, but those about services only warn. Default false. */
+  readonly enforceCustomChecks?: boolean | 'all'
   /** Profiles by name. A profile with the name of a built-in profile replaces it. */
   readonly profiles?: { readonly [name: string]: ProfileConfig }
   /** Settings of checks by check ID: `off`, a severity, or an object. */

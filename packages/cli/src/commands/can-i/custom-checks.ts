@@ -3,7 +3,7 @@ import { PreflightError } from '@restate-preflight/core'
 import { isBuiltin } from '@restate-preflight/core/host'
 import type { PlannedCollector, Waiver } from '@restate-preflight/engine'
 import { trackCustomChecks, type TrackedChecks } from '../../plugins/custom-notes.ts'
-import { customChecksIn } from '../../plugins/custom-plugins.ts'
+import { customChecksIn, enforcesCustomChecks } from '../../plugins/custom-plugins.ts'
 import { prepare, waiversOf } from '../../check/prepare.ts'
 
 export interface PreparedCustomChecks extends TrackedChecks {
@@ -25,8 +25,8 @@ export const customChecksOf = async (
     return await load(loaded, settings, isRemoval)
   } catch (error) {
     // Jobs that only remove deployments can share a configuration without installing its plugins.
-    if (!isRemoval || loaded.config.enforceCustomChecks === true || !PreflightError.is(error)) throw error
-    const note = `No custom check ran (${error.code}: ${error.message}). To require them, set \`enforceCustomChecks: true\`.`
+    if (!isRemoval || enforcesCustomChecks(loaded.config) || !PreflightError.is(error)) throw error
+    const note = `No custom check ran (${error.code}: ${error.message}). To require them, set \`enforceCustomChecks: all\`.`
     return {
       checks: [],
       collectors: [],

@@ -5,7 +5,7 @@ import { printable } from '@restate-preflight/reporters/formats'
 import { onSameCluster } from '../../advice/same-cluster.ts'
 import { type CheckRequest, checkTarget } from '../../check/check-target.ts'
 import { prepareForGate, wantedOf } from '../../check/prepare.ts'
-import { withSkippedRequired } from '../../check/skipped-required.ts'
+import { dropSkippedRequired, withSkippedRequired } from '../../check/skipped-required.ts'
 import { expectedIn } from '../../compat/files.ts'
 import { readReport } from '../../connect/source.ts'
 import { type ChosenSettings, withTargetFor } from '../../connect/with-nodes.ts'
@@ -38,8 +38,7 @@ export const checkTargets = async (
     policy: { ...policy, policy: { ...policy.policy, requiredChecks: [] } },
     wait: leftMs > 0 ? { forMs: leftMs, onObstacle } : undefined,
   })
-  const { skippedRequired: _, ...ofAdminApi } = other.report
-  return ofAdminApi.gate.passed ? report : ofAdminApi
+  return other.report.gate.passed ? report : dropSkippedRequired(other.report)
 }
 
 /** Applies the rules of the gate to the report of an earlier run. */
@@ -54,7 +53,9 @@ export const judgeSavedReport = async (
     nowMs: systemClock.now(),
     wanted: expectedIn(saved, wantedOf(prepared), { named: settings.select, config: loaded.config }),
   })
-  const noted = withCustomNotes(withSkippedRequired(report, prepared, settings), prepared, settings)
+  const noted = withCustomNotes(withSkippedRequired(report, prepared, settings), prepared, settings, {
+    isSaved: true,
+  })
   return onSameCluster(noted, flags, settings)
 }
 
