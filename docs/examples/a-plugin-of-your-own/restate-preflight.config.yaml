@@ -1,3 +1,3 @@
 plugins:
   - ./src/plugin.ts
-enforceCustomChecks: true
+enforceCustomChecks: all

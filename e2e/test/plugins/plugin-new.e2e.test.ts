@@ -1,12 +1,14 @@
-import { copyFile, mkdtemp, readFile, readdir, rm, symlink, writeFile } from 'node:fs/promises'
+import { copyFile, mkdtemp, readFile, readdir, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { developerAt, serveServices, startCluster } from '@restate-preflight/local-cluster'
 import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simulation'
+import { service } from '@restatedev/restate-sdk'
 import { execa } from 'execa'
 import { afterAll, beforeAll, describe, expect, inject, it } from 'vitest'
 import { parse } from 'yaml'
-import { binary, findingOf, fixture, type Report } from '../../src/preflight.ts'
+import { apartFromPace, binary, fixture } from '../../src/preflight.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const example = join(root, 'docs/examples/a-plugin-of-your-own')
@@ -57,19 +59,6 @@ const install = async (folder: string): Promise<void> => {
   for (const command of nextSteps) await done(folder, 'bash', '-c', command)
 }
 
-/** Checks the simulated cluster with a command that uses the checks of the plugin. */
-const judged = async (command: string, namespace: string, config: string): Promise<Report> => {
-  const args = ['check', namespace, '-s', cluster.addresses[0] ?? '', '-o', 'json', '--fail-on', 'medium']
-  const { stdout, stderr } = await execa(command, [...args, '--config', config], {
-    cwd: workshop,
-    reject: false,
-    timeout: 60_000,
-    stdin: 'ignore',
-  })
-  expect(stdout, stderr).toMatch(/^\{/)
-  return JSON.parse(stdout) as Report
-}
-
 beforeAll(async () => {
   cluster = await simulate({ nodes: 3 })
   workshop = await mkdtemp(join(tmpdir(), 'preflight-plugin-'))
@@ -111,7 +100,7 @@ describe('plugin new', () => {
     const printed = await done(workshop, binary(), 'plugin', 'new', '@acme/preflight-storage')
     nextSteps = printed.match(/npm (?:pack|install) .*/g) ?? []
     expect(printed)
-      .toBe(`Created 13 files in preflight-storage, with the example check storage/enough-workers. Next steps:
+      .toBe(`Created 14 files in preflight-storage, with the example check storage/node-roles. Next steps:
 
   cd preflight-storage
   npm pack --ignore-scripts --loglevel=error ${join(inject('installation'), 'node_modules/restate-preflight')}
@@ -146,10 +135,10 @@ describe('plugin new', () => {
   })
 
   it('writes a page to which explain adds the header', async () => {
-    const page = await readFile(join(plugin, 'src/checks/enough-workers.md'), 'utf8')
-    expect(page).toMatch(/^# storage\/enough-workers\n\n## What it checks\n/)
-    expect(await done(plugin, 'npx', 'restate-preflight', 'explain', 'storage/enough-workers')).toMatch(
-      /^# storage\/enough-workers\n\nEnough workers are registered\.\n[^#]*`minimum`[^#]*## What it checks\n/,
+    const page = await readFile(join(plugin, 'src/checks/node-roles.md'), 'utf8')
+    expect(page).toMatch(/^# storage\/node-roles\n\n## What it checks\n/)
+    expect(await done(plugin, 'npx', 'restate-preflight', 'explain', 'storage/node-roles')).toMatch(
+      /^# storage\/node-roles\n\nEach node has the expected roles\.\n[^#]*`roles`[^#]*## What it checks\n/,
     )
   })
 
@@ -160,44 +149,149 @@ describe('plugin new', () => {
     const here = command.replace('http://localhost:5122', cluster.addresses[0] ?? '')
     expect(await done(plugin, 'bash', '-c', here)).toMatch(/✓ storage +A +1 passed/)
   })
+})
 
-  it('writes a package that others can install and configure as described in the README', async () => {
-    const source = join(workshop, 'published')
-    await done(workshop, binary(), 'plugin', 'new', '@acme/preflight-storage', '--dir', source)
-    await symlink(join(plugin, 'node_modules'), join(source, 'node_modules'))
-    // It exports a fact, whose type the declarations must be able to name.
-    await copyFile(join(root, 'docs/examples/house-rules.ts'), join(source, 'src/house-rules.ts'))
-    await copyFile(join(root, 'docs/examples/house-rules.test.ts'), join(source, 'src/house-rules.test.ts'))
-    await done(source, 'npm', 'run', 'build')
-    await done(source, 'npm', 'test')
-    const packed = await done(source, 'npm', 'pack', '--ignore-scripts', '--pack-destination', workshop)
-    const consumer = inject('installation')
-    await done(consumer, 'npm', 'install', '--no-save', join(workshop, packed.trim()))
-    const [, yaml = ''] = /```yaml\n(.*?)```/s.exec(await readFile(join(source, 'README.md'), 'utf8')) ?? []
-    const config = join(consumer, 'with-plugin.config.yaml')
-    await writeFile(config, yaml)
-    const report = await judged(binary(), 'storage', config)
-    expect(report.gate.exitCode).toBe(1)
-    expect(
-      await run(
-        consumer,
-        binary(),
-        'gate',
-        'pre-deploy',
-        '-s',
-        cluster.addresses.join(),
-        '--config',
-        config,
-        '--',
-        'true',
-      ),
-    ).toEqual({
-      exitCode: 1,
-      text: expect.stringMatching(/✗ storage +[DF] [^]*3 of 5 workers are registered/),
-    })
-    expect(findingOf(report, 'storage/enough-workers').summary).toBe('Only 3 of 5 workers are registered')
-    expect(await done(consumer, binary(), 'explain', 'storage/enough-workers', '--config', config)).toContain(
-      'What it checks',
+describe("a team's plugin", () => {
+  const violations = {
+    'storage/memory': /n2 \(N\d\) has too little memory/,
+    'storage/retention': /Cart keeps its journals for too long/,
+    'storage/freeze': /Releases are frozen/,
+  }
+  let project = ''
+  let command = ''
+
+  /** Writes the files of the guide, for this address. */
+  const configure = async (address: string, { frozen }: { readonly frozen: boolean }): Promise<void> => {
+    const guide = await readFile(join(root, 'docs/how-to/start-a-plugin.md'), 'utf8')
+    for (const [, name = '', yaml = ''] of guide.matchAll(/```yaml\n# (\S+)\n(\$import.*?)```/gs)) {
+      const freeze = `  storage/freeze: { options: { frozen: ${frozen} } }\n`
+      await writeFile(join(project, name), yaml.replace(/http:[^\]]+/, address) + freeze)
+    }
+  }
+
+  const gate = (skipped: readonly string[], ...args: readonly string[]) =>
+    run(
+      project,
+      command,
+      'gate',
+      'pre-deploy',
+      '--skip',
+      [...apartFromPace.slice(1), ...skipped].join(),
+      ...args,
+      '--',
+      'echo',
+      'Deployed',
     )
+
+  const expectEachRefusal = async (): Promise<void> => {
+    for (const [id, title] of Object.entries(violations)) {
+      const { exitCode, text } = await gate(Object.keys(violations).filter((other) => other !== id))
+      expect(exitCode, text).toBe(1)
+      expect(text).toMatch(title)
+      expect(text).not.toContain('Deployed')
+      expect(text.includes('To deploy the fix'), text).toBe(id === 'storage/retention')
+    }
+  }
+
+  it('fails its tests with a duplicate ID, and passes them with correct rules', async () => {
+    await copyFile(fixture('team-rules/rules.ts'), join(plugin, 'src/rules.ts'))
+    await copyFile(fixture('team-rules/cases.ts'), join(plugin, 'src/rules.test.ts'))
+    // It exports a fact, whose type the declarations must be able to name.
+    for (const file of ['house-rules.ts', 'house-rules.test.ts'])
+      await copyFile(join(root, 'docs/examples', file), join(plugin, 'src', file))
+    const page = await readFile(join(plugin, 'src/checks/node-roles.md'), 'utf8')
+    for (const name of ['memory', 'one-name', 'retention', 'freeze'])
+      await writeFile(join(plugin, `src/checks/${name}.md`), page.replace('node-roles', name))
+    const entry = join(plugin, 'src/plugin.ts')
+    const source = `import * as rules from './rules.ts'\n${await readFile(entry, 'utf8')}`
+
+    await writeFile(entry, source.replace('[nodeRoles]', '[nodeRoles, { ...nodeRoles }]'))
+    expect(await run(plugin, 'npm', 'test')).toEqual({ exitCode: 1, text: expect.stringContaining('RP1106') })
+    await writeFile(entry, source.replace('[nodeRoles]', '[nodeRoles, ...Object.values(rules)]'))
+    await done(plugin, 'npm', 'test')
   })
+
+  it('installs on its own, in a second project and next to a global command', async () => {
+    await done(plugin, 'npm', 'pack', '--pack-destination', workshop)
+    const packed = join(workshop, 'acme-preflight-storage-0.1.0.tgz')
+    const global = ['--global', '--prefix', join(workshop, 'global')]
+    await done(workshop, 'npm', 'install', ...global, inject('tarball'))
+    command = join(workshop, 'global/bin/restate-preflight')
+
+    project = await mkdtemp(join(workshop, 'shop-'))
+    await writeFile(join(project, 'package.json'), '{}')
+    await done(project, 'npm', 'install', '--save-dev', '--legacy-peer-deps=false', packed)
+    const [, yaml = ''] = /```yaml\n(.*?)```/s.exec(await readFile(join(plugin, 'README.md'), 'utf8')) ?? []
+    await writeFile(join(project, 'restate-preflight.config.yaml'), yaml)
+    expect(await done(project, command, 'explain', 'storage/node-roles')).toContain('What it checks')
+
+    const bare = await mkdtemp(join(workshop, 'bare-'))
+    await done(bare, 'npm', 'install', ...global, packed)
+    await copyFile(join(plugin, 'base.yaml'), join(bare, 'restate-preflight.config.yaml'))
+    expect(await done(bare, command, 'checks', 'list', '--select', 'storage')).toContain('5 checks')
+  })
+
+  it(
+    'stops a real gate for each violation, also with a waived node, until it is fixed',
+    { timeout: 480_000 },
+    async () => {
+      const large = { env: { RESTATE_ROCKSDB_TOTAL_MEMORY_SIZE: '512MB' } }
+      await using real = await startCluster({
+        driver: 'processes',
+        clusterName: 'shop',
+        nodes: [large, {}, large],
+      })
+      await real.provision({ partitions: 2, logReplication: 2, partitionReplication: 2 })
+      await real.waitUntilServing()
+      const serveCart = (days: number) =>
+        serveServices([
+          service({
+            name: 'Cart',
+            handlers: { add: async () => 1 },
+            options: { journalRetention: { days } },
+          }),
+        ])
+      await using wrong = await serveCart(30)
+      await using fixed = await serveCart(7)
+      const developer = developerAt(real.node('n1'))
+      await developer.register(wrong)
+      await configure(real.node('n1').address, { frozen: true })
+      await expectEachRefusal()
+
+      await real.node('n3').kill()
+      await real.waitUntilServing({ nodes: ['n1', 'n2'] })
+      await gate([], '-o', 'json=report.json')
+      await done(
+        project,
+        command,
+        'waiver',
+        'add',
+        'health/node-alive',
+        '--from',
+        'report.json',
+        '--reason',
+        'new disk',
+        '--for',
+        '1h',
+      )
+      await expectEachRefusal()
+      const waived = await gate(Object.keys(violations))
+      expect(waived.exitCode, waived.text).toBe(0)
+      expect(waived.text.split('\n\n').at(-1)).toContain('storage/one-name had no result')
+
+      await real.node('n3').start()
+      await real.waitUntilServing()
+      await real.node('n2').stopGracefully()
+      await real.node('n2').start(large)
+      await real.waitUntilServing()
+      await configure(real.node('n1').address, { frozen: false })
+      const deployed = { exitCode: 0, text: expect.stringMatching(/Deployed$/) }
+      expect(await gate(['storage/retention'])).toEqual(deployed)
+      await developer.register(fixed)
+      const after = await gate([])
+      expect(after).toEqual(deployed)
+      expect(after.text).toMatch(/✓ storage +A +5 passed/)
+      expect(await gate([], '--config', 'staging.yaml')).toEqual(deployed)
+    },
+  )
 })

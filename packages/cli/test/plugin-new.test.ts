@@ -53,14 +53,14 @@ describe('plugin new', () => {
     expect(written).toEqual({
       folder: folder.file('preflight-storage'),
       files: tracked.length,
-      check: 'storage/enough-workers',
+      check: 'storage/node-roles',
     })
     const files = contents(written.folder)
     expect([...files.keys()]).toEqual(tracked.toSorted())
     const text = [...files.values()].join('\n')
     expect(text).toContain(`"name": "@acme/preflight-storage"`)
     expect(text).toContain(`definePlugin('storage', `)
-    expect(text).toContain('# storage/enough-workers')
+    expect(text).toContain('# storage/node-roles')
     // YAML does not allow names that begin with @ without quotes.
     expect(text).toContain(`  - '@acme/preflight-storage'\n`)
     expect(text).not.toContain('a-plugin-of-your-own')

@@ -10,7 +10,7 @@ export const templateNames = {
   name: 'a-plugin-of-your-own',
   namespace: 'acme',
 } as const satisfies PluginNames
-export const templateCheck = 'enough-workers'
+export const templateCheck = 'node-roles'
 
 /** Files that are shipped under another name, because npm and other tools treat their real names specially. */
 const renamed: Readonly<Record<string, string>> = {
