@@ -1,8 +1,9 @@
 import { spawnSync } from 'node:child_process'
-import { appendFileSync, cpSync, globSync, readFileSync } from 'node:fs'
+import { appendFileSync, cpSync, existsSync, globSync, readFileSync } from 'node:fs'
 import { mkdtempDisposable } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, parse } from 'node:path'
+import { codeOf, isProgramMissing } from '@restate-preflight/core/host'
 import { expect, it } from 'vitest'
 
 const root = join(import.meta.dirname, '..')
@@ -19,7 +20,7 @@ it('actionlint accepts the workflows', ({ skip }) => {
     encoding: 'utf8',
     timeout: 60_000,
   })
-  const isMissing = error !== undefined && 'code' in error && error.code === 'ENOENT'
+  const isMissing = isProgramMissing(codeOf(error), 'actionlint', process.env['PATH'], existsSync)
   skip(isMissing && process.env['CI'] === undefined, 'actionlint is not installed: run tools/programs.sh')
   expect({ error, status, output: stdout + stderr }).toEqual({ error: undefined, status: 0, output: '' })
 })

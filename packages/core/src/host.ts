@@ -70,6 +70,7 @@ export { type StoppedPartition, stoppedPartitions, stuckPartitions } from './clu
 export type { AbortCause } from './error/abort-cause.ts'
 export { errorCatalogue, errorLayers, isErrorCode } from './error/catalogue.ts'
 export { fileProblem, orNotWritten } from './error/file-problem.ts'
+export { isProgramMissing } from './error/missing-program.ts'
 export { actionsFor, meaningOf } from './error/meaning.ts'
 export { needsNewerNode, unloadableOnThisNode } from './error/older-node.ts'
 export { toErrorRecord } from './error/preflight-error.ts'

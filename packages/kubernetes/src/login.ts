@@ -1,8 +1,9 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { existsSync } from 'node:fs'
 import { text } from 'node:stream/consumers'
 import { isatty } from 'node:tty'
-import { codeOf } from '@restate-preflight/core/host'
+import { codeOf, isProgramMissing } from '@restate-preflight/core/host'
 import * as z from 'zod/mini'
 
 /** The field `exec` of a user in a kubeconfig. */
@@ -88,7 +89,9 @@ const run = async (program: LoginProgram, timeoutMs: number): Promise<Login> => 
     // Its own children may keep the pipes open.
     for (const stream of child.stdio) stream?.destroy()
     if (signal.aborted) throw failure(`did not finish within ${timeoutMs / 1_000} s`)
-    throw failure(`could not be started (${codeOf(error)})`, installHint)
+    const path = env?.findLast(({ name }) => name === 'PATH')?.value ?? process.env['PATH']
+    const code = isProgramMissing(codeOf(error), command, path, existsSync) ? 'ENOENT' : codeOf(error)
+    throw failure(`could not be started (${code})`, installHint)
   })
   if (child.exitCode !== 0) throw failure(`failed with ${child.signalCode ?? `exit code ${child.exitCode}`}`)
   try {

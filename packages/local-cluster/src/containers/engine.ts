@@ -28,6 +28,8 @@ export async function dockerAvailable(): Promise<EngineAvailability> {
     return { available: false, reason: 'the Docker engine is remote' }
   const result = await docker('version', '--format', '{{.Server.Version}}')
   if (result.code === 'ENOENT') return { available: false, reason: 'Docker is not installed' }
+  // A missing program also gives this code if the user cannot enter a folder of the PATH.
+  if (result.code === 'EACCES') return { available: false, reason: 'Docker is not installed for this user' }
   if (result.exitCode === 0) {
     const { stdout } = await docker('info', '--format', '{{.OperatingSystem}} {{.SecurityOptions}}')
     if (/Docker Desktop|rootless/u.test(stdout))

@@ -1,9 +1,9 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { PreflightError } from '@restate-preflight/core'
-import { fileProblem, orNotWritten } from '@restate-preflight/core/host'
+import { fileProblem, isProgramMissing, orNotWritten } from '@restate-preflight/core/host'
 import { execa } from 'execa'
 import { commandWords, dumpCommand, versionCommand } from './server-command.ts'
 import type { ServerComplaint, Server } from './server.ts'
@@ -47,7 +47,7 @@ export const serverProgram = (
     })
     cancelSignal.throwIfAborted()
     onRun()
-    if (result.code === 'ENOENT') throw unusable('was not found.')
+    if (isProgramMissing(result.code, file, process.env['PATH'], existsSync)) throw unusable('was not found.')
     if (result.code !== undefined) throw unusable(`could not be started: ${fileProblem(result.cause)}`)
     return { ...result, stderr: stripVTControlCharacters(result.stderr) }
   }
