@@ -50,7 +50,11 @@ const results: Reporter = {
     const notes = Array.from(module.children.allTests()).flatMap((test) =>
       test.annotations().map(({ message }) => message),
     )
-    store(file, { command, ms: collectDuration + duration, states, failures, notes })
+    const skips = Array.from(module.children.allTests()).flatMap((test) => {
+      const result = test.result()
+      return result.state === 'skipped' ? (result.note ?? test.fullName) : []
+    })
+    store(file, { command, ms: collectDuration + duration, states, failures, notes, skips })
   },
   onTestRunEnd: (modules, unhandled) => {
     if (unhandled.length === 0) return
