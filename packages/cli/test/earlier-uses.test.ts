@@ -126,7 +126,9 @@ describe('a gate with the report of an earlier release', () => {
     expect(await missing('937a8ccf', { file })).toEqual([id])
   })
 
-  it.each(Object.keys(addedAfter))('knows the checks that were added after %s', async (release) => {
+  const commits = Object.keys(addedAfter).filter((release) => !release.includes('.'))
+
+  it.each(commits)('knows the checks that were added after %s', async (release) => {
     const { checks } = JSON.parse(frozen(`${release}/surface.json`).toString()) as { checks: string[] }
     const today = (await prepared({})).plugins.flatMap((plugin) => plugin.checks.map((check) => check.id))
     const listed = Object.values(addedAfter).slice(Object.keys(addedAfter).indexOf(release)).flat()

@@ -1,7 +1,10 @@
 import type { Config } from '@restate-preflight/core'
 import type { Report } from '@restate-preflight/engine'
 
-/** The built-in checks that each release lacked, apart from those that the next release also lacked. The oldest release comes first. */
+/**
+ * The built-in checks that each release lacked, apart from those that the next release also lacked. The oldest release comes first.
+ * List a new check under the version of the latest release. Keys that are commits have a folder in `e2e/fixtures/releases`.
+ */
 export const addedAfter = {
   '937a8ccf': [
     'health/calls-answered',
@@ -29,6 +32,7 @@ export const addedAfter = {
   '8040610f': ['health/members-sound'],
   '1407f362': ['services/services-kept'],
   fc05c720: ['consistency/chain-covers-records', 'consistency/metadata-not-edited'],
+  '0.1.7': [],
 } as const
 
 /**
