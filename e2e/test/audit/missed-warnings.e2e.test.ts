@@ -44,7 +44,28 @@ const serving = async (flags: readonly string[]) => {
   }
 }
 
-it('reports snapshots that fail until they are repaired, and refuses to deploy once two nodes are dead', async () => {
+it('reports uploads that fail during one audit, from the third failure on', async () => {
+  await using store = await startObjectStore()
+  await using cluster = await started({ nodes: 1, env: snapshotSettings(store) })
+  const audit = async () =>
+    problems(await checked('audit', '-s', cluster.node('n1').address)).filter((one) =>
+      one.includes('snapshots-recent'),
+    )
+  // Restate delays a scheduled upload by a random time of up to 10 s, but starts a requested one immediately.
+  const upload = () => cluster.restatectl(['snapshots', 'create', '0'])
+
+  store.denyWrites()
+  for (let failure = 0; failure < 3; failure++) await upload()
+  const auditing = audit()
+  while ((await Promise.race([auditing, delay(200)])) === undefined) await upload()
+  expect(await auditing).toEqual([expect.stringContaining('health/snapshots-recent overdue')])
+
+  store.resume()
+  await upload()
+  expect(await audit()).toEqual([])
+})
+
+it('alerts about snapshots that fail until they are repaired, and refuses to deploy once two nodes are dead', async () => {
   await using store = await startObjectStore()
   await using counter = await serveCounter()
   const schedule = {
@@ -76,7 +97,6 @@ it('reports snapshots that fail until they are repaired, and refuses to deploy o
   store.denyWrites()
   await callAll()
   await expect.poll(() => uploads('failed_total'), eventually).not.toEqual([])
-  expect(await ofSnapshots()).toEqual([expect.stringContaining('health/snapshots-recent overdue')])
   await expect.poll(watching.alerts, eventually).toContain('opened medium')
   store.resume()
   await expect.poll(watching.alerts, eventually).toContain('resolved medium')
