@@ -35,7 +35,8 @@ if (cliAt >= 0) env.PREFLIGHT_CLI = args.splice(cliAt, 2)[1]
 const { task, options } = choose(args.filter((arg) => arg !== '--no-build'))
 if (!args.includes('--no-build')) {
   await install()
-  for (const name of task.needs ?? []) await runTask(tasks[name], [])
+  const needs = typeof task.needs === 'function' ? task.needs(options) : task.needs
+  for (const name of needs ?? []) await runTask(tasks[name], [])
 }
 await runTask(task, options)
 
