@@ -64,16 +64,6 @@ describe.concurrent('a command that is run by the gate', () => {
     expect(stdout).toBe('a b|$HOME|*|--from|')
   })
 
-  it.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)('receives %s once', async (signal) => {
-    const name = signal.slice(3)
-    const script = `trap 'echo got; sleep 0.2; exit 9' ${name}; echo ready; while :; do sleep 0.05; done`
-    const { child, printed, ended } = start(['sh', '-c', script])
-    await printed('ready')
-    child.kill(signal)
-    const { exitCode, stdout } = await ended()
-    expect([exitCode, stdout.match(/got/g)]).toEqual([9, ['got']])
-  })
-
   it('may take its time to end after SIGTERM', async () => {
     const { child, printed, ended } = start([
       'sh',
@@ -107,13 +97,5 @@ describe.concurrent('on a real terminal', () => {
       'yes\r',
     )
     expect([exitCode, text.includes('read yes')]).toEqual([5, true])
-  })
-
-  it('the command receives Ctrl-C once', async () => {
-    const { exitCode, text } = await onTerminal(
-      'trap "echo got; sleep 0.3; exit 9" INT; echo ready; while :; do sleep 0.05; done',
-      '\u0003',
-    )
-    expect([exitCode, text.match(/got/g)]).toEqual([9, ['got']])
   })
 })

@@ -1,5 +1,7 @@
 import type { AbortCause } from '@restate-preflight/core/host'
 import { signalExitCode } from '@restate-preflight/engine'
+import { repeatedSignalMs } from './forward-signals.ts'
+import { isCommandRunning } from './run-command.ts'
 
 export interface Interruption extends Disposable {
   readonly signal: AbortSignal
@@ -7,12 +9,18 @@ export interface Interruption extends Disposable {
 
 /**
  * A signal that fires on Ctrl-C, SIGTERM or the timeout of the run, with the cause as its reason. The run then ends with a partial
- * result. A second Ctrl-C ends the process immediately. Without a timeout, it runs until then.
+ * result. A second Ctrl-C ends the process immediately, unless it runs a command. Without a timeout, it runs until then.
  */
 export const interruptible = (timeoutMs?: number): Interruption => {
   const controller = new AbortController()
+  let abortedMs = 0
   const abort = (cause: AbortCause): void => {
-    if (!controller.signal.aborted) return controller.abort(cause)
+    if (!controller.signal.aborted) {
+      abortedMs = performance.now()
+      return controller.abort(cause)
+    }
+    const isRepeated = cause === controller.signal.reason && performance.now() - abortedMs < repeatedSignalMs
+    if (isRepeated || isCommandRunning()) return
     const exitCode = signalExitCode(cause)
     if (exitCode !== null) process.exit(exitCode)
   }

@@ -1,6 +1,7 @@
-import { closeSync, openSync } from 'node:fs'
 import { constants } from 'node:os'
 import { isatty } from 'node:tty'
+import { findProgram } from './find-program.ts'
+import { forwardSignals } from './forward-signals.ts'
 
 /** The reason why a command could not start, with the exit code that a shell would return. */
 export interface NotStarted {
@@ -15,15 +16,11 @@ export interface RunOptions {
   readonly env?: NodeJS.ProcessEnv
   /**
    * Runs the command as a part of a longer run: it gets no input from a terminal, and prints to stderr, so that stdout has only the report. When this
-   * signal fires, it is ended with the processes that it has started.
+   * signal fires, it is ended with the processes that it has started. Signals are not forwarded as well.
    */
   readonly until?: AbortSignal
   /** With `until`: the input of this process, if it has already been read. */
   readonly input?: Uint8Array | undefined
-}
-
-interface Killable {
-  kill(signal: NodeJS.Signals): unknown
 }
 
 const notFound = 127
@@ -45,8 +42,8 @@ export const runCommand = async (
   const { execa } = await import('execa')
   // A signal can arrive before the command has started. From here on, signals do not end this process, so that the command is not
   // left behind.
-  using forwarding = forwardSignals()
-  const child = execa(file, args, {
+  await using forwarding = until === undefined ? forwardSignals() : undefined
+  const child = execa(shell ? replaceShell(file) : file, args, {
     stdio: 'inherit',
     reject: false,
     shell,
@@ -62,7 +59,7 @@ export const runCommand = async (
       forceKillAfterDelay: true,
     }),
   })
-  forwarding.to(child)
+  forwarding?.to(child)
   running = true
   const { exitCode, signal, code } = await child
   running = false
@@ -73,33 +70,9 @@ export const runCommand = async (
     : { exitCode: notExecutable, reason: code === 'EACCES' ? 'permission denied' : (code ?? 'unknown error') }
 }
 
-/**
- * Forwards signals to the command. Ctrl-C in a terminal is not forwarded, because the terminal sends it to the whole process group,
- * and many programs react differently to a second one.
- */
-const forwardSignals = (): Disposable & { to(child: Killable): void } => {
-  const terminalSendsInterrupts = hasTerminal()
-  let child: Killable | undefined
-  const onInterrupt = () => terminalSendsInterrupts || child?.kill('SIGINT')
-  const onTerminate = () => child?.kill('SIGTERM')
-  const onHangUp = () => child?.kill('SIGHUP')
-  process.on('SIGINT', onInterrupt).on('SIGTERM', onTerminate).on('SIGHUP', onHangUp)
-  return {
-    to: (started) => {
-      child = started
-    },
-    [Symbol.dispose]: () => {
-      process.off('SIGINT', onInterrupt).off('SIGTERM', onTerminate).off('SIGHUP', onHangUp)
-    },
-  }
-}
-
-/** Whether the process has a controlling terminal, even if its streams are redirected. */
-const hasTerminal = (): boolean => {
-  try {
-    closeSync(openSync('/dev/tty', 'r'))
-    return true
-  } catch {
-    return false
-  }
+/** Lets a single program take the place of its shell, as bash does. dash would die of a signal, and leave the program running. */
+const replaceShell = (line: string): string => {
+  const program = /^ *([\w./-]+)(?: [^;&|()`\\\n]*)?$/.exec(line)?.[1]
+  if (process.platform === 'win32' || program === undefined || program === '.') return line
+  return findProgram(program) === undefined ? line : `exec ${line}`
 }

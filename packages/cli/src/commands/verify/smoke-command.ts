@@ -7,7 +7,7 @@ import { PreflightError } from '@restate-preflight/core'
 import type { VerifyInput } from '@restate-preflight/deployments'
 import { runCommand } from '../../running/run-command.ts'
 import type { Progress } from '../../output/progress.ts'
-import { findProgram, isPath } from './find-program.ts'
+import { findProgram, isPath } from '../../running/find-program.ts'
 
 /** The deployment that the command line names, and the words after `--`. */
 export interface Operands {
@@ -69,7 +69,7 @@ export const smokeTestOf = (command: readonly string[], progress: Progress): Ver
         throw notStarted(program, 'it has no script', 'Name a script, or pipe it into verify.')
       // The command also ends if its terminal closes, which says nothing about the release.
       const onHangUp = () => process.emit('SIGTERM')
-      process.once('SIGHUP', onHangUp)
+      process.on('SIGHUP', onHangUp)
       const ended = await runCommand(command, { until, input })
       process.off('SIGHUP', onHangUp)
       if (typeof ended === 'number') return ended
