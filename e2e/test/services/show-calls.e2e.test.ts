@@ -118,6 +118,10 @@ it.each(versionsOfRun())(
     await ask('check', '--settle', '0', '--confirm', 'off', '--save-snapshot', saved)
     const fromFile = await preflight(['calls', 'Cart/add', '--from', saved, '-o', 'json'])
     expect(JSON.parse(fromFile.stdout)).toMatchObject({ openCalls: places['Cart/add'] })
+    await writeFile(config, JSON.stringify({ clusters: { elsewhere: { adminUrl: 'http://127.0.0.1:9' } } }))
+    const titled = await preflight(['calls', '--from', saved, '--config', config])
+    expect(titled.stdout).toContain('Cart/add')
+    expect(titled.stdout).not.toContain('elsewhere')
     await writeFile(config, JSON.stringify({ callErrors: 'code' }))
     expect(await ask('capture', '-o', capture)).toMatchObject({ exitCode: 0 })
     const redacted = JSON.parse((await preflight(['calls', '--from', capture, '-o', 'json'])).stdout) as Shown

@@ -1,16 +1,18 @@
 import { facts, type Snapshot } from '@restate-preflight/core'
-import type { Report } from '@restate-preflight/engine'
+import type { AllClustersReport, Report } from '@restate-preflight/engine'
+import { allPretty } from '@restate-preflight/reporters'
 import { formats } from '@restate-preflight/reporters/formats'
 import { clusterBuilder, deployment, handlerOutcomes, outcomes, service } from '@restate-preflight/testkit'
 import { simulate } from '@restate-preflight/testkit/simulation'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { group, scene } from './call-scenes.ts'
+import { temporaryFolder } from './folder.ts'
 import { runInProcess } from './in-process.ts'
 import { recordingOf } from './scenarios.ts'
 import { checkSimulated } from './simulated.ts'
 import { type Circumstances, crashingRule, deadNodeWaiver, failingRule, reportOn } from './situations.ts'
 
-const { clusterPage, summaryOf } = await import('@restate-preflight/server')
+const { alertContentOf, clusterPage, summaryOf } = await import('@restate-preflight/server')
 
 interface Situation extends Circumstances {
   readonly name: string
@@ -23,6 +25,13 @@ interface Situation extends Circumstances {
   readonly last: string
   readonly shows?: readonly string[]
   readonly omits?: readonly string[]
+  /** What even the shortest outputs say about a gap. */
+  readonly gap?: string
+  /** The text in the list of `--all`. Default: the first line after the name. */
+  readonly row?: string
+  /** Default: whether the first line has no tick. */
+  readonly needsAttention?: boolean
+  readonly isFirstRun?: boolean
 }
 
 const shop = () =>
@@ -42,6 +51,14 @@ const withRefusals = (): Snapshot => {
   return shop()
     .change(facts.probes, (probes) => ({ ...probes, ingresses: [proxy, ...probes.ingresses] }))
     .build()
+}
+const stuckCalls = () => scene(group(30, 'retrying', [300, 10]))
+const deadNodeAndService = (): Snapshot => {
+  const [nodes, services] = [deadNode(), stuckCalls().build()]
+  const ofAdminApi = Object.entries(services.facts).filter(
+    ([id]) => id.split('.')[0] === facts.services.id.split('.')[0],
+  )
+  return { ...nodes, facts: { ...nodes.facts, ...Object.fromEntries(ofAdminApi) } }
 }
 const servicesPass = ['services', 'A', '1 passed'] as const
 
@@ -80,6 +97,7 @@ const situations: readonly Situation[] = [
     unknown: 1,
     last: 'Passed: grade A for health and consistency · 1 waived · exit 0',
     shows: ['its disk is replaced'],
+    needsAttention: false,
   },
   {
     name: 'two unreachable nodes',
@@ -88,6 +106,8 @@ const situations: readonly Situation[] = [
     plugins: [['consistency', 'A', '1 passed · without n3 (N2) and n2 (N3)']],
     last: 'Passed: grade A for provisioning, health and consistency · exit 0',
     shows: ['This machine cannot reach'],
+    gap: 'This machine cannot reach n3 (N2), n2 (N3).',
+    row: 'works · without n3 (N2), n2 (N3)',
   },
   {
     name: 'a dead cluster',
@@ -127,6 +147,7 @@ const situations: readonly Situation[] = [
     plugins: [['acme', 'B', '1 failed']],
     last: 'Passed: grade B · 1 low finding · exit 0',
     omits: ['severity: high', 'stayed below'],
+    row: 'Cart is public',
   },
   {
     name: 'a crashing custom rule',
@@ -148,6 +169,8 @@ const situations: readonly Situation[] = [
     plugins: [['health', 'A', '1 passed']],
     last: 'Passed: grade A for provisioning, health and consistency · acme/private was skipped · exit 0',
     shows: ['policy: { requiredChecks: [acme/private] }'],
+    gap: 'acme/private is required, but was skipped',
+    row: '· acme/private was skipped',
   },
   {
     name: 'an unreadable history',
@@ -157,6 +180,46 @@ const situations: readonly Situation[] = [
     plugins: [['consistency', null, '1 passed · 1 not checked'], servicesPass],
     last: 'Passed: no grade · the history could not be read · exit 0',
     shows: ['(RP1221). Not checked: consistency/metadata-not-edited.'],
+    gap: 'Not checked: consistency/metadata-not-edited.',
+  },
+  {
+    name: 'an empty history',
+    snapshot: healthy,
+    isFirstRun: true,
+    first: '✓ production works',
+    plugins: [['consistency', 'A', '1 passed']],
+    last: 'Passed: grade A · exit 0',
+    shows: ['Nothing was compared, because the history has no earlier run of this cluster.'],
+    row: 'works · no earlier run to compare with',
+  },
+  {
+    name: 'a dead node next to an advisory outage',
+    snapshot: deadNodeAndService,
+    advisory: ['services'],
+    first: '✗ production: n3 (N3) does not answer',
+    plugins: [],
+    unknown: 1,
+    last: 'Failed: grade D · 1 high finding · 1 advisory · exit 1',
+    gap: 'Also, all calls to Checkout/submit',
+  },
+  {
+    name: 'a failing custom rule next to an advisory outage',
+    snapshot: () => stuckCalls().build(),
+    rule: failingRule,
+    advisory: ['services'],
+    first: '✗ production: Cart is public',
+    plugins: [],
+    last: 'Failed: grade D · 1 high finding · 1 advisory · exit 1',
+    gap: 'Also, all calls to Checkout/submit',
+  },
+  {
+    name: 'a failing custom rule next to an outage that counts',
+    snapshot: () => stuckCalls().build(),
+    rule: failingRule,
+    first: '✗ production: all calls to Checkout/submit',
+    plugins: [],
+    last: 'Failed: grade D · 2 high findings · exit 1',
+    omits: ['Also,'],
   },
   {
     name: 'calls of which none has ended',
@@ -216,10 +279,47 @@ const readers: Readonly<Record<string, Reader>> = {
   },
 }
 
+const shortOutputs: Readonly<Record<string, Reader['text']>> = {
+  '-q': async (report) => (await formats.pretty.load())(report, { problemsOnly: true }),
+  'the first annotation': async (report) =>
+    decodeURIComponent((await formats.github.load())(report).split('\n')[0] ?? ''),
+  'an alert': async (report) => {
+    const { answer, effect } = alertContentOf('production', report, [])
+    return `${answer} ${effect}`
+  },
+}
+
 describe.each(situations)('$name', (situation) => {
   const { first, plugins, unknown = 0, last, shows = [], omits = [] } = situation
   let report: Report
-  beforeAll(async () => void (report = await reportOn(await situation.snapshot(), situation)))
+  beforeAll(async () => {
+    await using folder = await temporaryFolder()
+    const history = situation.isFirstRun === true ? { history: folder.file('history.db') } : {}
+    report = await reportOn(await situation.snapshot(), { ...situation, ...history })
+  })
+
+  it.each(Object.entries(shortOutputs))('has the same answer and gaps in %s', async (_name, read) => {
+    const text = (await read(report)).replaceAll(/\s+/gu, ' ')
+    expect(text).toContain(first.slice(2))
+    if (situation.gap !== undefined) expect(text).toContain(situation.gap)
+  })
+
+  it('has no notes about the setup in an alert', () => {
+    expect(alertContentOf('production', report, []).effect).not.toMatch(
+      /custom check|configuration|compared/u,
+    )
+  })
+
+  it('has the same answer and gaps with --all', () => {
+    const { row = first.replace(/^. production:? /u, ''), needsAttention = !first.startsWith('✓') } =
+      situation
+    const all = { reports: [report] } as unknown as AllClustersReport
+    const [count, line = ''] = allPretty(all).split('\n\n')
+    expect(count).toBe(needsAttention ? '1 cluster, 1 needs attention' : '1 cluster, no problems')
+    expect(line[0]).toBe(first[0])
+    expect(line.replaceAll(/\s+/gu, ' ')).toContain(row)
+    expect(allPretty(all, { problemsOnly: true }).includes(line)).toBe(needsAttention || row.includes('·'))
+  })
 
   it.each(Object.entries(readers))('reads the same in the format %s', async (format, reader) => {
     const text = (await reader.text(report)).replaceAll(/\s+/gu, ' ')
@@ -243,6 +343,12 @@ it.each(['pretty', 'markdown', 'html'] as const)(
     }
   },
 )
+
+it('counts the passed checks of a plugin once in HTML, also if one has a note', async () => {
+  const report = await reportOn(healthy(), { rule: { ...failingRule, severity: 'info' } })
+  const text = withoutTags((await formats.html.load())(report))
+  expect(text.match(/\d+ (?:passed|note)/gu)).toEqual(Array(5).fill('1 passed'))
+})
 
 it.each(['junit', 'sarif', 'nagios'] as const)("%s keeps the cluster's own name", async (format) => {
   expect((await formats[format].load())(await reportOn(healthy()))).toContain('test works')

@@ -28,6 +28,8 @@ export interface Circumstances {
   readonly advisory?: readonly string[]
   readonly waivers?: readonly Waiver[]
   readonly hasBrokenHistory?: boolean
+  /** The file in which the run is recorded. */
+  readonly history?: string
 }
 
 /** The report of a few checks for the configured cluster `production`. */
@@ -45,14 +47,15 @@ export const reportOn = async (snapshot: Snapshot, circumstances: Circumstances 
   const given = resolveSettings({ flags: {}, env: {}, config: loaded })
   const settings = { ...given, plugins: [...given.plugins, ...custom] }
   // A folder cannot be opened as a database.
-  await using history = historyAt(import.meta.dirname)
+  await using history = historyAt(circumstances.history ?? import.meta.dirname)
+  const isRecorded = hasBrokenHistory || circumstances.history !== undefined
   const { report } = await checkCluster({
     settings,
     prepared: await prepare(loaded, settings),
     waivers: { file: 'waivers.yaml', waivers },
     tool: { name: 'restate-preflight', version: '0.0.0' },
     open: async () => ({ ...recordedSource(snapshot), live: true, [Symbol.asyncDispose]: async () => {} }),
-    openRecorder: hasBrokenHistory ? () => recorderIn(history, settings, { onFailure: () => {} }) : undefined,
+    openRecorder: isRecorded ? () => recorderIn(history, settings, { onFailure: () => {} }) : undefined,
     signal: new AbortController().signal,
   })
   return report

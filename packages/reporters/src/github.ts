@@ -3,12 +3,12 @@ import { clipped } from './clipped.ts'
 import { type Action, counted, type Finding, type Severity } from '@restate-preflight/core'
 import { actionText, standingOf } from '@restate-preflight/core/host'
 import { docsOf } from './finding-text.ts'
-import { headlineOf } from './summary/headline.ts'
 import { targetText } from './phrases.ts'
 import { listed } from './pretty/layout.ts'
 import { printable } from './pretty/printable.ts'
 import type { Reporter } from './reporter.ts'
-import { resultText, shownVerdict } from './summary/result.ts'
+import { shownVerdict } from './summary/result.ts'
+import { summarize } from './summary/summary.ts'
 import { countedFirst, standingText } from './standing.ts'
 import { suitesOf } from './test-case.ts'
 
@@ -57,15 +57,16 @@ export const github: Reporter = (original) => {
 }
 
 const summaryOf = (report: Report): Annotation => {
-  const { answer, effect } = headlineOf(report)
+  const { answer, effect, caveats, omissions, result } = summarize(report, { problemsOnly: true })
   return {
     level: verdictLevels[shownVerdict(report)],
     title: answer,
     // A policy can fail without an annotation of its own.
     message: [
-      effect,
-      resultText(report),
+      [effect, ...caveats].join(' '),
+      result.text,
       ...report.gate.reasons.slice(0, maxReasons).map(({ text }) => text),
+      ...omissions.map(({ text }) => text),
     ].join('\n'),
   }
 }

@@ -75,7 +75,8 @@ export const sayResult = async (
 ): Promise<void> => {
   const hasPassed = 'reports' in report ? report.exitCode === 0 : report.gate.passed
   if (outputs.some(isShown) || (hasPassed && flags.problems)) return
-  const { allPretty, allResultText, gradedResultText, pretty } = await import('@restate-preflight/reporters')
+  const { allPretty, allResultText, gradedResultText, nameGaps, pretty } =
+    await import('@restate-preflight/reporters')
   if (!hasPassed) {
     const { width, color } = standardStreams(flags['no-color']).stderr
     const options: ReporterOptions = { width, color, problemsOnly: true }
@@ -83,7 +84,8 @@ export const sayResult = async (
       'reports' in report ? allPretty(report, options) : pretty(report, { ...options, withoutResult: true })
     process.stderr.write(`${problems}\n`)
   }
-  const result = 'reports' in report ? allResultText(report) : gradedResultText(report)
+  const result =
+    'reports' in report ? allResultText(report) : [gradedResultText(report), ...nameGaps(report)].join(' · ')
   // The errors name the files that were not written.
   const files = failures.length > 0 ? '' : ` · wrote ${list(outputs.flatMap(({ file }) => file ?? []))}`
   process.stderr.write(`${printable(result + files)}\n`)

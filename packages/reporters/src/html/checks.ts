@@ -1,5 +1,5 @@
+import { counted } from '@restate-preflight/core'
 import { type PluginReport, pluginsOf, type Report, resultOfCheck } from '@restate-preflight/engine'
-import { countTexts } from '../summary/plugin-lines.ts'
 import { resultMarks } from '../pretty/marks.ts'
 import { suitesOf, type TestCase } from '../test-case.ts'
 import { glyph, html, prose, section, wideTable, type Markup } from './markup.ts'
@@ -15,7 +15,7 @@ export const checksSection = (report: Report): Markup => {
 
 const pluginDetails = (plugin: PluginReport, cases: readonly TestCase[]): Markup =>
   html`<details>
-    <summary>${plugin.name}: ${countTexts(plugin).join(', ')}</summary>
+    <summary>${plugin.name}: ${counted(cases.length, 'check')}</summary>
     ${wideTable(
       `Checks of ${plugin.name}`,
       ['Check', 'Result', 'Expected condition'],

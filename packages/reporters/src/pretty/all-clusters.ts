@@ -1,7 +1,8 @@
 import { agree, counted } from '@restate-preflight/core'
 import type { AllClustersReport, AllClustersStatus, Report, StatusReport } from '@restate-preflight/engine'
-import { standingOf } from '@restate-preflight/core/host'
-import { answerOf } from '../summary/headline.ts'
+import { isHiddenByWaiver } from '@restate-preflight/core/host'
+import { shortAnswerOf } from '../summary/headline.ts'
+import { nameGaps, nameOmissions } from '../summary/omissions.ts'
 import type { ReporterOptions } from '../reporter.ts'
 import { shownVerdict } from '../summary/result.ts'
 import { markOf } from '../summary/summary.ts'
@@ -16,28 +17,30 @@ import { statusPretty } from './status.ts'
 /** A line for each cluster, worst first, and the reports of those with problems. `verbose` shows all reports. */
 export const allPretty = ({ reports }: AllClustersReport, options: ReporterOptions = {}): string =>
   screenOf(
-    printable(reports).map((report) => ({
-      report,
-      mark: markOf(report),
-      grade: report.grade.letter ?? '–',
-      text: shortAnswerOf(report),
-      hasProblem: needsAttention(report),
-      details: pretty(report, options),
-    })),
+    printable(reports).map((report) => buildRow(report, options)),
     options,
   )
+
+const buildRow = (report: Report, options: ReporterOptions): Row => {
+  const gaps = [...nameGaps(report), ...nameOmissions(report)]
+  return {
+    report,
+    mark: markOf(report),
+    grade: report.grade.letter ?? '–',
+    text: [...new Set([shortAnswerOf(report), ...gaps])].join(' · '),
+    hasProblem: needsAttention(report),
+    hasGaps: gaps.length > 0,
+    details: pretty(report, options),
+  }
+}
 
 /** `3 clusters, 1 needs attention · exit 1` */
 export const allResultText = ({ reports, exitCode }: AllClustersReport): string =>
   `${counted(reports.length, 'cluster')}, ${attentionText(reports.filter(needsAttention).length)} · exit ${exitCode}`
 
-const needsAttention = (report: Report): boolean => shownVerdict(report) !== 'ok'
-
-/** What does not work, or the worst finding. */
-export const shortAnswerOf = (report: Report): string =>
-  report.cluster.impact.problem ??
-  report.findings.find((finding) => standingOf(finding) === 'counted')?.summary ??
-  answerOf(report)
+/** A waived finding keeps its mark, but the team has already dealt with it. */
+const needsAttention = (report: Report): boolean =>
+  shownVerdict({ ...report, findings: report.findings.filter((one) => !isHiddenByWaiver(one)) }) !== 'ok'
 
 /** The same with the state of each cluster. With `problemsOnly`, the text is empty if all clusters are serving. */
 export const allStatusPretty = ({ reports }: AllClustersStatus, options: ReporterOptions = {}): string => {
@@ -64,16 +67,21 @@ interface Row {
   readonly grade?: string
   readonly text: string
   readonly hasProblem: boolean
+  /** Whether the text names something that the run has not seen. */
+  readonly hasGaps?: boolean
   readonly details: string
 }
 
 const screenOf = (rows: readonly Row[], options: ReporterOptions): string => {
   const page = pageOf(options)
   const problems = rows.filter(({ hasProblem }) => hasProblem)
+  const shown = rows.filter(
+    ({ hasProblem, hasGaps }) => options.problemsOnly !== true || hasProblem || hasGaps,
+  )
   const nameWidth = Math.max(...rows.map(({ report }) => visibleWidth(nameOf(report))))
   return joinBlocks([
     [page.style.strong(`${counted(rows.length, 'cluster')}, ${attentionText(problems.length)}`)],
-    (options.problemsOnly === true ? problems : rows).flatMap((row) => rowLines(page, row, nameWidth)),
+    shown.flatMap((row) => rowLines(page, row, nameWidth)),
     ...(page.verbose ? rows : problems).flatMap(({ report, details }) => [
       [ruleOf(page, nameOf(report))],
       [details.trimEnd()].filter((text) => text !== ''),

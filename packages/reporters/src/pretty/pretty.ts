@@ -3,6 +3,7 @@ import type { Report } from '@restate-preflight/engine'
 import { trafficBlock } from '../calls.ts'
 import { gradeText } from '../phrases.ts'
 import type { Reporter, ReporterOptions } from '../reporter.ts'
+import { nameOmissions } from '../summary/omissions.ts'
 import { gradeScale } from '../summary/plugin-lines.ts'
 import { summarize, type Summary } from '../summary/summary.ts'
 import { changeLines } from './changes.ts'
@@ -39,10 +40,11 @@ export const pretty: Reporter = (original, options = {}) => {
   ].filter((block) => block.length > 0)
   const { impact, lifecycle } = report.cluster
   const isHealthy = problems.length === 0 && report.verdict === 'ok' && impact.problem === null
-  const isQuiet = isHealthy && isBrief && report.history === undefined && report.skippedRequired === undefined
-  if (isQuiet && !page.verbose)
+  const omissions = summary.omissions.map((omission) => omissionLines(page, omission))
+  if (isHealthy && isBrief && !page.verbose && nameOmissions(report).length === 0)
     return joinBlocks([
-      headerLines(page, report, summary.mark, summary.answer, ''),
+      openingLines(page, report, { ...summary, effect: '' }),
+      ...omissions,
       waiverNotes(page, report),
     ])
   const hidden = page.verbose ? '' : hiddenText(report, summary)
@@ -55,7 +57,7 @@ export const pretty: Reporter = (original, options = {}) => {
     hidden === '' ? [] : wrap(hidden, textWidth(page)),
     problems.length === 0 && impact.problem !== null ? stepsBlock(page, lifecycle.nextSteps) : [],
     isBrief ? [] : changeLines(page, report),
-    ...summary.omissions.map((omission) => omissionLines(page, omission)),
+    ...omissions,
     waiverNotes(page, report),
     page.verbose ? trafficBlock(page, report.cluster.services?.traffic) : [],
     ...checkBlocks(page, report),

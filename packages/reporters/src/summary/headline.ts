@@ -1,7 +1,14 @@
-import { counted, list } from '@restate-preflight/core'
-import { isCounted } from '@restate-preflight/core/host'
-import { historyFailureTexts, type Report, type Scope } from '@restate-preflight/engine'
+import { counted, type Finding, list } from '@restate-preflight/core'
+import { isCounted, isCustomCheck, pluginOf } from '@restate-preflight/core/host'
+import {
+  historyFailureTexts,
+  isServiceOutage,
+  outagesInReport,
+  type Report,
+  type Scope,
+} from '@restate-preflight/engine'
 import { clusterTitle } from '../phrases.ts'
+import { stoppingChecks } from './plugin-lines.ts'
 import {
   describeRefusals,
   describeUnprovenCalls,
@@ -17,27 +24,63 @@ export interface Headline {
   readonly effect: string
 }
 
-/** The headline for a message that has no other lines, such as an alert. */
-export const headlineOf = (report: Report, title = clusterTitle(report)): Headline => {
-  const clause = clauseOf(report)
-  const sentences = [report.cluster.impact.effect, caveatsOf(report), ...(report.customChecks?.notes ?? [])]
+/** The first line, and the impact on callers. An outage that the first line does not name comes before its impact. */
+export const buildHeadline = (report: Report, title: string): Headline => {
+  const { problem, effect } = report.cluster.impact
+  const separator = findTopic(report) === null ? ' ' : ': '
   return {
-    answer: clause === null ? `${title} ${predicateOf(report)}` : `${title}: ${clause}`,
-    effect: sentences.filter((text) => text !== '').join(' '),
+    answer: `${title}${separator}${answerOf(report)}`,
+    effect: problem === null || leadsWithOutage(report) ? effect : `Also, ${problem}. ${effect}`.trim(),
   }
 }
 
 /** Formats for programs call a cluster by its own name. */
-export const headlineForPrograms = (report: Report): Headline =>
-  headlineOf(report, clusterTitle({ ...report, run: { ...report.run, cluster: null } }))
+export const headlineForPrograms = (report: Report): Headline => {
+  const title = clusterTitle({ ...report, run: { ...report.run, cluster: null } })
+  const { answer, effect } = buildHeadline(report, title)
+  const sentences = [effect, caveatsOf(report), ...(report.customChecks?.notes ?? [])]
+  return { answer, effect: sentences.filter((text) => text !== '').join(' ') }
+}
 
 /** The answer without the name of the cluster. */
-export const answerOf = (report: Report): string => clauseOf(report) ?? predicateOf(report)
+export const answerOf = (report: Report): string => {
+  const topic = findTopic(report) ?? predicateOf(report)
+  return typeof topic === 'string' ? topic : asClause(topic.summary)
+}
+
+/** The answer for a list of clusters. No findings follow there, so it names the worst finding instead of "has findings". */
+export const shortAnswerOf = (report: Report): string => {
+  const worst = report.verdict === 'degraded' ? report.findings.find(isCounted) : undefined
+  const topic = findTopic(report) ?? worst ?? predicateOf(report)
+  return typeof topic === 'string' ? topic : topic.summary
+}
+
+/** Whether the first line names an outage. It does not if something else has stopped the gate. */
+export const leadsWithOutage = (report: Report): boolean => {
+  if (report.cluster.impact.problem === null) return false
+  if (report.gate.passed) return true
+  const stopping = stoppingChecks(report)
+  if (stopping.length > 0 && stopping.every(isCustomCheck)) return namesNodeOfOutage(stopping, report)
+  const [outage] = outagesInReport(report)
+  if (outage === undefined || !isServiceOutage(outage)) return true
+  if (stopping.some(isServiceCheck)) return true
+  return !report.findings.some(
+    ({ check, advisory, waiver }) => isServiceCheck(check) && (advisory === true || waiver !== null),
+  )
+}
+
+const namesNodeOfOutage = (checks: readonly string[], { findings, cluster }: Report): boolean =>
+  findings
+    .filter(({ check }) => checks.includes(check))
+    .flatMap(({ targets }) => targets)
+    .some(({ kind, id }) => kind === 'node' && cluster.impact.nodes.includes(id))
+
+const isServiceCheck = (id: string): boolean => pluginOf(id) === 'services'
 
 /** What a result does not cover, in sentences: an outage that does not count, and the parts that were not examined. */
 export const caveatsOf = (report: Report): string => {
-  const { gate, cluster, findings, run } = report
-  if (cluster.impact.problem === null) return notExaminedText(report)
+  const { gate, findings, run } = report
+  if (!leadsWithOutage(report)) return notExaminedText(report)
   if (!gate.passed) return ''
   const where = findings.some(({ waiver }) => waiver !== null) ? '' : ` in the profile ${run.profile}`
   return `This outage does not affect the result${where}. ${notExaminedText(report)}`.trim()
@@ -61,22 +104,25 @@ export const notExaminedText = ({ scope }: Pick<Report, 'scope'>): string => {
   ].join(' ')
 }
 
-/** An answer with its own subject; null if the cluster is the subject. */
-const clauseOf = (report: Report): string | null => {
+/** What the answer is about: a finding, or a clause with its own subject. Null if the cluster is the subject. */
+const findTopic = (report: Report): Finding | string | null => {
   const { cluster, verdict, scope, findings, evidence } = report
-  if (cluster.impact.problem !== null) return cluster.impact.problem
+  if (leadsWithOutage(report)) return cluster.impact.problem
   const counting = findings.filter(isCounted)
-  if (verdict === 'failing') return counting[0] === undefined ? null : asClause(counting[0].summary)
+  if (verdict === 'failing') {
+    const stopping = stoppingChecks(report)
+    return counting.find(({ check }) => stopping.length === 0 || stopping.includes(check)) ?? null
+  }
   if (verdict === 'inconclusive') {
     const open = counting.find(({ isInconclusive }) => isInconclusive)
-    if (open !== undefined) return asClause(open.summary)
+    if (open !== undefined) return open
     const isOfHistory = report.gate.reasons[0]?.rule === 'require-history'
     return isOfHistory && report.history !== undefined ? historyFailureTexts[report.history.failed] : null
   }
   const unproven = describeUnprovenCalls(report)
   if (unproven !== null) return unproven
   const advisory = findAdvisoryProblem(report)
-  if (advisory !== undefined) return asClause(advisory.summary)
+  if (advisory !== undefined) return advisory
   const waived = describeWaived(report)
   if (waived !== null) return asClause(waived)
   if (report.history?.failed === 'read') return historyFailureTexts.read

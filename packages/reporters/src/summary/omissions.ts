@@ -13,6 +13,8 @@ export interface Omission {
   readonly steps?: readonly Action[]
   /** The configuration with which it would stop the gate. */
   readonly setting?: { readonly advice: string; readonly lines: readonly string[] }
+  /** Set if it describes the configuration or a new history, and nothing that has failed. */
+  readonly isAboutSetup?: true
 }
 
 /** What a run has left out because of its connection, its configuration or its history. */
@@ -21,6 +23,7 @@ export const findOmissions = (report: Report, isVerbose: boolean): readonly Omis
   ...ofCustomChecks(report, isVerbose),
   ...ofHistory(report),
   ...ofConnection(report),
+  ...describeBlockedFix(report),
 ]
 
 /** An error that has kept checks from running, with its steps. */
@@ -30,7 +33,8 @@ export const describeError = ({ message, code, actions = [] }: ErrorRecord): Omi
 })
 
 /** The omissions in a few words each, for the last line. Those that decide the gate are already its reason. */
-export const nameOmissions = ({ history, skippedRequired, gate, verdict }: Report): readonly string[] => {
+export const nameOmissions = (report: Report): readonly string[] => {
+  const { history, skippedRequired, requiredWithoutResult, gate, verdict } = report
   const decisive = verdict === 'inconclusive' ? gate.reasons[0]?.rule : undefined
   const parts: string[] = []
   if (history !== undefined && decisive !== 'require-history') parts.push(historyFailureTexts[history.failed])
@@ -38,8 +42,20 @@ export const nameOmissions = ({ history, skippedRequired, gate, verdict }: Repor
     const { checks } = skippedRequired
     parts.push(`${list(checks)} ${agree(checks.length, 'was', 'were')} skipped`)
   }
+  if (requiredWithoutResult !== undefined) parts.push(`${listed(requiredWithoutResult, 5)} had no result`)
   return parts
 }
+
+/** What a run has not seen in a few words each, for a single line that stands for the whole report. */
+export const nameGaps = (report: Report): readonly string[] => {
+  const parts: string[] = []
+  const away = nodesOutOfReach(report)
+  if (away.length > 0) parts.push(`without ${listed(away.map(nodeName))}`)
+  if (report.firstRecordedRun) parts.push('no earlier run to compare with')
+  return parts
+}
+
+const firstRunText = 'Nothing was compared, because the history has no earlier run of this cluster.'
 
 const maxReasons = 3
 
@@ -65,11 +81,13 @@ const ofCustomChecks = ({ customChecks }: Report, isVerbose: boolean): readonly 
   // A single note only has the number of checks, which the line of their plugin shows.
   if (notes.length < 2) return []
   const advice = 'To let these checks stop the gate, set this in the configuration:'
-  return [{ text: notes.join(' '), ...(lines !== undefined && { setting: { advice, lines } }) }]
+  return [
+    { text: notes.join(' '), isAboutSetup: true, ...(lines !== undefined && { setting: { advice, lines } }) },
+  ]
 }
 
-const ofHistory = ({ history }: Report): readonly Omission[] => {
-  if (history === undefined) return []
+const ofHistory = ({ history, firstRecordedRun }: Report): readonly Omission[] => {
+  if (history === undefined) return firstRecordedRun ? [{ text: firstRunText, isAboutSetup: true }] : []
   const { failed, error, notChecked } = history
   const cause = `${capitalized(historyFailureTexts[failed])}: ${error.message.replace(/\.$/u, '')} (${error.code}).`
   return [{ text: notChecked.length === 0 ? cause : `${cause} Not checked: ${list(notChecked)}.` }]
@@ -85,4 +103,11 @@ const ofConnection = ({ skippedRequired, checks }: Report): readonly Omission[] 
   const lines = skippedRequired.configuration
   const advice = 'To stop the gate in this case, set this in the configuration:'
   return [{ text: sentences.join(' '), ...(lines.length > 0 && { setting: { advice, lines } }) }]
+}
+
+const describeBlockedFix = ({ customChecks }: Report): readonly Omission[] => {
+  if (customChecks?.blockedFix === undefined) return []
+  const { checks, advice } = customChecks.blockedFix
+  const text = `${listed(checks)} ${agree(checks.length, 'checks', 'check')} the services that are already registered, and would also stop the release with the fix.`
+  return [{ text, isAboutSetup: true, steps: [{ text: advice }] }]
 }

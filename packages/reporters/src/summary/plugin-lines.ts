@@ -1,7 +1,6 @@
-import { agree, isOutOfReach, list } from '@restate-preflight/core'
+import { isOutOfReach, list } from '@restate-preflight/core'
 import {
   type CheckReport,
-  type CheckResult,
   isAwaited,
   isIncomplete,
   type NodeReport,
@@ -126,34 +125,6 @@ const describeResults = (plugin: PluginReport, report: Report): readonly string[
     for (const { id } of nodesOutOfReach(report)) unread.add(id)
   if (unread.size > 0) parts.push(`without ${list(firstOf([...unread].map(namesIn(report)), maxNodes))}`)
   return parts.length === 0 ? ['its findings are waived'] : parts
-}
-
-/** The order in which the counts are shown. */
-const results = [
-  'passed',
-  'critical',
-  'high',
-  'medium',
-  'low',
-  'note',
-  'advisory',
-  'waived',
-  'consequence',
-  'transient',
-  'unknown',
-  'skipped',
-] as const satisfies readonly CheckResult[]
-
-/** All counts of a plugin in words: `33 passed`, `1 note`. */
-export const countTexts = ({ counts, advisory }: PluginReport): readonly string[] => {
-  const texts: string[] = []
-  for (const result of results) {
-    const count = counts[result]
-    const isNoun = result === 'note' || result === 'consequence'
-    if (count > 0) texts.push(`${count} ${isNoun ? agree(count, result, `${result}s`) : result}`)
-  }
-  if (advisory === true && counts.advisory === 0) texts.push('advisory')
-  return texts
 }
 
 const markPlugin = (plugin: PluginReport, report: Report): PluginLine['mark'] => {

@@ -1,25 +1,19 @@
 /**
- * What people read of a report. The terminal, Markdown, HTML and the dashboard only lay it out, so that they cannot disagree.
+ * What people read of a report. The terminal, Markdown, HTML, the dashboard, annotations and alerts only lay it out, so that they
+ * cannot disagree.
  * @packageDocumentation
  */
 
 import type { ErrorRecord, Finding } from '@restate-preflight/core'
-import {
-  capitalized,
-  isCounted,
-  isCustomCheck,
-  isHiddenByWaiver,
-  standingOf,
-} from '@restate-preflight/core/host'
+import { capitalized, describeNewerVersion, isHiddenByWaiver, standingOf } from '@restate-preflight/core/host'
 import type { CheckReport, Report, Scope } from '@restate-preflight/engine'
 import { clusterTitle, verdictGlyphs, verdictTones } from '../phrases.ts'
 import { countedFirst } from '../standing.ts'
-import { answerOf, caveatsOf, type Headline, headlineOf } from './headline.ts'
+import { answerOf, buildHeadline, caveatsOf, type Headline } from './headline.ts'
 import { findOmissions, type Omission } from './omissions.ts'
 import {
   checkedPlugins,
   type PluginLine,
-  stoppingChecks,
   type UncheckedPlugins,
   uncheckedPlugins,
   unknownChecks,
@@ -65,19 +59,18 @@ interface SummaryOptions {
 
 export const summarize = (report: Report, options: SummaryOptions = {}): Summary => {
   const { verbose = false, problemsOnly = false, title = clusterTitle(report) } = options
-  const unchecked = problemsOnly ? [] : uncheckedPlugins(report)
+  const unchecked = uncheckedPlugins(report)
+  const caveats = findCaveats(report, !problemsOnly)
+  const isQuietPass = problemsOnly && !verbose && report.gate.passed
   const unexplained = report.checks
     .flatMap(({ unknown }) => unknown)
     .filter(({ causedBy }) => causedBy === null)
   return {
     mark: markOf(report),
-    answer: isStoppedByCustomCheck(report)
-      ? `${title}: a custom check stops the gate`
-      : headlineOf(report, title).answer,
-    effect: report.cluster.impact.effect,
-    caveats: findCaveats(report, unchecked),
+    ...buildHeadline(report, title),
+    caveats: isQuietPass ? caveats : [...caveats, ...findSetupNotes(report)],
     plugins: problemsOnly ? [] : checkedPlugins(report),
-    unchecked,
+    unchecked: problemsOnly ? [] : unchecked,
     findings: sortFindings(report),
     unknown: unknownChecks(report),
     errors: distinctErrors(unexplained.map(({ error }) => error)),
@@ -88,6 +81,14 @@ export const summarize = (report: Report, options: SummaryOptions = {}): Summary
       tone: report.gate.passed ? 'good' : verdictTones[report.verdict],
     },
   }
+}
+
+/** The summary for a message that has no other lines, such as an alert. It has what the run could not read, but no notes about the setup. */
+export const headlineOf = (report: Report, title = clusterTitle(report)): Headline => {
+  const { answer, effect } = buildHeadline(report, title)
+  const unread = findOmissions(report, false).filter(({ isAboutSetup }) => isAboutSetup !== true)
+  const sentences = [effect, ...findCaveats(report, false), ...unread.map(({ text }) => text)]
+  return { answer, effect: sentences.filter((text) => text !== '').join(' ') }
 }
 
 /** The symbol in front of the first line. */
@@ -104,29 +105,30 @@ export const distinctErrors = (errors: readonly ErrorRecord[]): readonly ErrorRe
   return [...byCode.values()].flatMap((same) => same.slice(0, 1))
 }
 
-/** If only custom checks stop the gate, an outage or a finding that does not count must not get the blame. */
-const isStoppedByCustomCheck = (report: Report): boolean => {
-  const stopping = stoppingChecks(report)
-  if (report.verdict !== 'failing' || stopping.length === 0 || !stopping.every(isCustomCheck)) return false
-  const named = report.cluster.impact.problem === null ? report.findings.find(isCounted) : undefined
-  return !stopping.includes(named?.check ?? '')
-}
-
-const findCaveats = (report: Report, unchecked: readonly UncheckedPlugins[]): readonly string[] => {
-  const scope = report.scope && withoutListedGaps(report.scope, unchecked)
-  const caveats = [caveatsOf({ ...report, scope }), ...(report.cluster.services?.notes ?? [])]
+const findCaveats = (report: Report, hasPluginLines: boolean): readonly string[] => {
+  const scope = report.scope && withoutKnownGaps(report.scope, report, hasPluginLines)
+  const caveats = [caveatsOf({ ...report, scope })]
   const refusals = describeRefusals(report)
   if (refusals !== null && refusals !== answerOf(report)) caveats.push(`${capitalized(refusals)}.`)
   return caveats.filter((text) => text !== '')
 }
 
-/** The scope without the gaps that the lines of the plugins show. */
-const withoutListedGaps = (scope: Scope, unchecked: readonly UncheckedPlugins[]): Scope => {
-  const unlisted = (part: Scope[keyof Scope], plugin: string): Scope[keyof Scope] => {
+const findSetupNotes = ({ cluster }: Report): readonly string[] => {
+  const notes = cluster.services?.notes ?? []
+  const newer = describeNewerVersion(cluster.versions)
+  return newer === null ? notes : [...notes, newer]
+}
+
+/** The scope without the gaps that the user has chosen, or that the lines of the plugins show. */
+const withoutKnownGaps = (scope: Scope, report: Report, hasPluginLines: boolean): Scope => {
+  const unchecked = uncheckedPlugins(report)
+  const isKnown = (plugin: string, reason: string): boolean => {
     const line = unchecked.find(({ names }) => names.includes(plugin))
-    if (line === undefined || part.status === 'examined') return part
-    return line.isSelected && line.reason !== part.reason ? part : { status: 'examined' }
+    if (line !== undefined) return !line.isSelected || (hasPluginLines && line.reason === reason)
+    return !hasPluginLines && !report.checks.some((check) => check.plugin === plugin)
   }
+  const unlisted = (part: Scope[keyof Scope], plugin: string): Scope[keyof Scope] =>
+    part.status === 'not-examined' && isKnown(plugin, part.reason) ? { status: 'examined' } : part
   return {
     nodes: unlisted(scope.nodes, 'health'),
     calls: unlisted(scope.calls, 'health'),

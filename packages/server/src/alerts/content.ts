@@ -1,4 +1,4 @@
-import { shortAnswerOf, waiverText } from '@restate-preflight/reporters'
+import { leadsWithOutage, shortAnswerOf, waiverText } from '@restate-preflight/reporters'
 import { counted, type Finding } from '@restate-preflight/core'
 import { actionText, isCounted, isHiddenByWaiver } from '@restate-preflight/core/host'
 import { outagesInReport, type Report } from '@restate-preflight/engine'
@@ -74,12 +74,11 @@ const answerAbout = (added: readonly Finding[], cluster: string, report: Report,
     report,
     outagesInReport(report).filter(({ kind }, _, [first]) => kind === first?.kind),
   )
-  const isKnown =
-    impact.problem === null
-      ? added[0] !== report.findings.find(isCounted)
-      : outages.length > 0 &&
-        outages.every((key) => known.keys.includes(key)) &&
-        impact.stoppedPartitions <= (known.stoppedPartitions ?? 0)
+  const isKnown = leadsWithOutage(report)
+    ? outages.length > 0 &&
+      outages.every((key) => known.keys.includes(key)) &&
+      impact.stoppedPartitions <= (known.stoppedPartitions ?? 0)
+    : added[0] !== failingFindings(report)[0]
   if (added.length === 0 || !isKnown) return answer
   return `${namedHeadline(cluster, { ...withoutOutages(report), findings: added }).answer}; as before, ${shortAnswerOf(report)}`
 }

@@ -91,7 +91,8 @@ Exit codes: 0 the calls were read, 2 unknown service or handler, 3 they could no
           .join(''),
         null,
       )
-    const cluster = { ...result.cluster, name: settings.cluster ?? result.cluster.name }
+    const configured = source.live ? settings.cluster : null
+    const cluster = { ...result.cluster, name: configured ?? result.cluster.name }
     const pretty: typeof callsPretty = (report, style) => callsPretty({ ...report, cluster }, style)
     if (!lists) return run.finish(result, { outputs, exitCode: result.exitCode, pretty })
     // The next command takes every line of the standard output for an ID.
