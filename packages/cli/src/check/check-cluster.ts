@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import type { Settings } from '@restate-preflight/config'
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { markReportedLosses } from '@restate-preflight/core/host'
 import {
   comparedWith,
   type RunInput,
@@ -74,7 +75,7 @@ export const checkCluster = async (input: CheckClusterInput): Promise<RunResult>
     onPause: input.onPause,
   })
   progress?.done()
-  const { recording } = result
+  const recording = markReportedLosses(result.recording, result.report)
   let { report } = result
   const readError = recorder?.error() ?? null
   if (readError !== null)

@@ -1,6 +1,11 @@
 import type { Settings } from '@restate-preflight/config'
 import { type ErrorRecord, facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { withEarlierSnapshot, identifyingAddress, toErrorRecord } from '@restate-preflight/core/host'
+import {
+  withEarlierSnapshot,
+  identifyingAddress,
+  markReportedLosses,
+  toErrorRecord,
+} from '@restate-preflight/core/host'
 import type { Report, RunResult, SnapshotSource } from '@restate-preflight/engine'
 import {
   type History,
@@ -134,7 +139,7 @@ export const recorderIn = (
         return history.record({
           ...result,
           watched,
-          recording: withEarlierSnapshot(result.recording, earlier),
+          recording: markReportedLosses(withEarlierSnapshot(result.recording, earlier), result.report),
         })
       })
       if (failure !== undefined) onFailure(failure)

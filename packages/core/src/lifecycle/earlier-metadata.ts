@@ -27,6 +27,7 @@ export const earlierMetadataOf = (
     versions,
     sightings: updateSightings(before?.sightings ?? [], snapshot, { stored, versions }),
     firstSeenAt,
+    deployments: keepDeployments(before, snapshot, stored),
     features: union(before?.features ?? null, features),
     policies: { ...before?.policies, ...policiesOf(snapshot) },
   }
@@ -34,6 +35,29 @@ export const earlierMetadataOf = (
 
 type Versions = EarlierMetadata['versions']
 type Sightings = NonNullable<EarlierMetadata['sightings']>
+
+/** Runs that read only the Admin API could otherwise collect removed deployments without an end. */
+const maxAbsentDeployments = 1_000
+
+/** A deployment is only forgotten if the versions show that it was removed, and not lost. A restore may be recognized several runs later. */
+const keepDeployments = (
+  before: EarlierMetadata | undefined,
+  snapshot: Snapshot,
+  stored: Versions,
+): EarlierMetadata['deployments'] => {
+  const read = valueOf(snapshot, facts.deployments)?.map(({ id, address, services }) => ({
+    id,
+    address,
+    services,
+  }))
+  if (read === undefined) return before?.deployments
+  if (before?.deployments === undefined) return read
+  const isUnread = 'schema_registry' in before.versions && !('schema_registry' in stored)
+  const hasFallen = Object.entries(stored).some(([key, version]) => version < (before.versions[key] ?? 0))
+  if (!isUnread && !hasFallen) return read
+  const ids = new Set(read.map(({ id }) => id))
+  return [...read, ...before.deployments.filter(({ id }) => !ids.has(id)).slice(0, maxAbsentDeployments)]
+}
 
 /** A key keeps its witnesses until a run sees it again with its highest version. Processes that have started since may never have had it. */
 const updateSightings = (

@@ -2,7 +2,6 @@ import { derived } from '../facts/derived.ts'
 import type { EarlierServices, EarlierSnapshot } from '../facts/earlier-run-facts.ts'
 import { facts } from '../facts/facts.ts'
 import { dayMs } from '../words/quantities.ts'
-import type { Instant } from '../model/index.ts'
 import { valueOf, type Snapshot } from '../snapshot/snapshot.ts'
 import { collectedAt, ofCluster, withFacts } from '../snapshot/with-facts.ts'
 import { clusterStateTable } from './cluster-states.ts'
@@ -11,6 +10,7 @@ import { lifecycleOf } from './lifecycle-of.ts'
 import { nodeStateTable } from './node-states.ts'
 import { earlierMetadataOf } from './earlier-metadata.ts'
 import type { NodeState } from './state.ts'
+import { dropExpired, passOnLoss } from './reported-losses.ts'
 import { stageReached } from './transition.ts'
 import { editsUntil } from '../metadata/edits.ts'
 import { recentTerms } from '../members/elections.ts'
@@ -31,7 +31,7 @@ export const earlierSnapshotOf = (snapshot: Snapshot): EarlierSnapshot => {
     state,
     reached: furthest(before?.reached, stageReached(clusterStateTable, [state])),
     fingerprint,
-    replaced: replacedBy(fingerprint, before, snapshot.takenAt),
+    replaced: replacedBy(fingerprint, before, snapshot),
     nodes: snapshot.nodes.map(({ key, id, address }) => {
       const own = nodes.get(key)?.state ?? 'unreachable'
       const registered = configuration?.nodes.find((node) => node.id === id)
@@ -57,12 +57,13 @@ const lastServices = (
   const services = valueOf(snapshot, facts.services)
   if (services === undefined) return before
   const seenAt = snapshot.takenAt
-  const isWithin = (days: number, { seenAt: then }: { readonly seenAt: Instant }): boolean =>
-    Date.parse(seenAt) - Date.parse(then) < days * dayMs
   const [first] = services
-  if (first === undefined) return before !== undefined && isWithin(1, before) ? before : undefined
+  if (first === undefined) return before && passOnLoss(before, 'services', snapshot, before.seenAt)
   const count = services.length
-  const hasShrunk = before !== undefined && before.peak.count > count && isWithin(7, before.peak)
+  const hasShrunk =
+    before !== undefined &&
+    before.peak.count > count &&
+    Date.parse(seenAt) - Date.parse(before.peak.seenAt) < 7 * dayMs
   return { seenAt, count, example: first.name, peak: hasShrunk ? before.peak : { count, seenAt } }
 }
 
@@ -70,17 +71,16 @@ const lastServices = (
 const replacedBy = (
   fingerprint: string | null,
   before: EarlierSnapshot | undefined,
-  now: Instant,
+  snapshot: Snapshot,
 ): EarlierSnapshot['replaced'] => {
   if (before === undefined) return undefined
   // The first cluster is back.
   if (before.replaced?.fingerprint === fingerprint) return undefined
-  if (before.fingerprint !== null && before.fingerprint !== fingerprint)
-    return { fingerprint: before.fingerprint, seenAt: before.takenAt }
-  const { replaced } = before
-  return replaced !== undefined && Date.parse(now) - Date.parse(replaced.seenAt) < dayMs
-    ? replaced
-    : undefined
+  if (before.fingerprint !== null && before.fingerprint !== fingerprint) {
+    const first: EarlierSnapshot['replaced'] = { fingerprint: before.fingerprint, seenAt: before.takenAt }
+    return passOnLoss(first, 'replaced', snapshot, snapshot.takenAt)
+  }
+  return before.replaced && passOnLoss(before.replaced, 'replaced', snapshot, before.replaced.seenAt)
 }
 
 /** Adds an earlier snapshot for comparison. */
@@ -89,7 +89,12 @@ export const withEarlierSnapshot = (snapshot: Snapshot, earlier: Snapshot): Snap
   const previous = lastReadFacts(earlier)
   // What the earlier run could not read may be from the cluster that this one has replaced.
   const lastRead = summary.replaced === undefined ? { ...earlier, facts: previous } : earlier
-  const compared = { ...summary, edits: editsUntil(snapshot, lastRead, summary) }
+  const compared = {
+    ...summary,
+    replaced: dropExpired(summary.replaced, snapshot.takenAt),
+    services: dropExpired(summary.services, snapshot.takenAt),
+    edits: editsUntil(snapshot, lastRead, summary),
+  }
   const fact = collectedAt(withSetbacks(compared, snapshot, lastRead), earlier.takenAt)
   return { ...withFacts(snapshot, ofCluster(facts.earlierSnapshot, fact)), previous }
 }

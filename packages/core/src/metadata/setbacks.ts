@@ -6,10 +6,10 @@
 
 import type { EarlierMetadata, EarlierSnapshot, Setback, Witnesses } from '../facts/earlier-run-facts.ts'
 import { facts } from '../facts/facts.ts'
+import { dropExpired, passOnLoss } from '../lifecycle/reported-losses.ts'
 import { parseEpochKey } from '../model/index.ts'
 import { type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
 import { nodeNames } from '../words/node-names.ts'
-import { dayMs } from '../words/quantities.ts'
 import { changesOfEdit, valuesByKey, witnessesByKey } from './edits.ts'
 import { cachedVersion, isCachedKey } from './places.ts'
 
@@ -25,9 +25,11 @@ export const withSetbacks = (
   const configuration = valueOf(snapshot, facts.nodesConfiguration)
   if (configuration !== undefined && configuration.clusterFingerprint !== compared.fingerprint)
     return compared
-  const recent = (valueOf(earlier, facts.earlierSnapshot)?.setbacks ?? []).filter(
-    ({ noticedAt }) => Math.abs(Date.parse(snapshot.takenAt) - Date.parse(noticedAt)) < dayMs,
-  )
+  const recent: Setback[] = []
+  for (const one of valueOf(earlier, facts.earlierSnapshot)?.setbacks ?? []) {
+    const kept = dropExpired(passOnLoss(one, 'setbacks', earlier, one.noticedAt), snapshot.takenAt)
+    if (kept !== undefined) recent.push(addLostDeployments(kept, snapshot))
+  }
   const { metadata, edits = [] } = compared
   if (configuration === undefined || metadata === undefined) return { ...compared, setbacks: recent }
 
@@ -62,12 +64,13 @@ export const withSetbacks = (
       after: edit.version,
       changes: changesOfEdit(edit, now, nameOf).slice(0, maxChanges),
     })),
-    deployments: findLostDeployments(earlier, snapshot),
+    deployments: [],
+    earlierDeployments: metadata.deployments ?? valueOf(earlier, facts.deployments),
   }
   const endedEdits = new Set(ended.map(({ edit }) => edit))
   return {
     ...compared,
-    setbacks: [setback, ...recent].slice(0, maxSetbacks),
+    setbacks: [addLostDeployments(setback, snapshot), ...recent].slice(0, maxSetbacks),
     edits: edits.filter((edit) => !fallenKeys.has(edit.key) && !endedEdits.has(edit)),
     nodes: compared.nodes.map((node) => ({ ...node, generation: null })),
     metadata: withoutKeys(metadata, fallenKeys),
@@ -97,16 +100,19 @@ const isInNoCache = ({ key, before }: Fallen, snapshot: Snapshot): boolean =>
     return ident !== undefined && cachedVersion(ident, key) < before
   })
 
-const findLostDeployments = (earlier: Snapshot, snapshot: Snapshot): Setback['deployments'] => {
+/** The run that notices a loss may not read the deployments. The first run that does completes it. */
+const addLostDeployments = (setback: Setback, snapshot: Snapshot): Setback => {
+  const { earlierDeployments, ...completed } = setback
   const now = valueOf(snapshot, facts.deployments)
-  if (now === undefined) return []
+  if (earlierDeployments === undefined || now === undefined) return setback
   const ids = new Set(now.map(({ id }) => id))
-  const lost = valueOf(earlier, facts.deployments)?.filter(({ id }) => !ids.has(id)) ?? []
-  return lost.map(({ address, services }) => ({ address, services }))
+  const lost = earlierDeployments.filter(({ id }) => !ids.has(id))
+  return { ...completed, deployments: lost.map(({ address, services }) => ({ address, services })) }
 }
 
 const withoutKeys = (metadata: EarlierMetadata, keys: ReadonlySet<string>): EarlierMetadata => ({
   ...metadata,
   versions: Object.fromEntries(Object.entries(metadata.versions).filter(([key]) => !keys.has(key))),
+  deployments: [],
   policies: {},
 })

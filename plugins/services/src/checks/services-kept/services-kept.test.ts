@@ -1,5 +1,5 @@
-import { facts, type Snapshot } from '@restate-preflight/core'
-import { earlierSnapshotOf, withEarlierSnapshot } from '@restate-preflight/core/host'
+import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { withEarlierSnapshot } from '@restate-preflight/core/host'
 import { clusterBuilder, invocations, service, testTime } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
 import { servicesKept } from './services-kept.ts'
@@ -23,7 +23,8 @@ const after = (runs: readonly (readonly [hoursAgo: number, count: number | null]
     }
     earlier = earlier === undefined ? seen : withEarlierSnapshot(seen, earlier)
   }
-  return withServices(now).set(facts.earlierSnapshot, earlierSnapshotOf(earlier!))
+  const compared = withEarlierSnapshot(withServices(now).build(), earlier!)
+  return withServices(now).set(facts.earlierSnapshot, valueOf(compared, facts.earlierSnapshot)!)
 }
 
 const gone = [{ message: 'gone', targets: ['cluster'], severity: 'high' }] as const
