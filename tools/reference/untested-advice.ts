@@ -144,6 +144,8 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
       'health/limits-are-distant disk',
       'health/limits-are-distant memory',
       'health/limits-are-distant metadata',
+      'health/nodes-stay-up frequent-restarts',
+      'health/nodes-stay-up lost-contact',
       'health/nodes-stay-up outages',
       'health/nodes-stay-up restarts',
     ],

@@ -62,9 +62,18 @@ describe('the recorded history of a cluster', () => {
     ])
     expect(history?.nodes).toEqual({
       N1: { restarts: 0, outages: 0 },
-      N2: { restarts: 2, outages: 1 },
+      N2: { restarts: 2, outages: 1, restartsInHour: 2 },
       N3: { restarts: 0, outages: 0 },
     })
+  })
+
+  it('counts no restarts for the last hour that may have happened before it', async () => {
+    const history = await recorded('hour', [
+      [0, started(1)],
+      [600, started(10)],
+      [610, started(11)],
+    ])
+    expect(history?.nodes['N2']).toEqual({ restarts: 10, outages: 0, restartsInHour: 1 })
   })
 
   it('compares leader changes with a usual day, even if a run could not read all partitions', async () => {

@@ -2,8 +2,11 @@ import { facts, type RecordedHistory } from '@restate-preflight/core'
 import { type ClusterBuilder, clusterBuilder, testTime } from '@restate-preflight/testkit'
 
 /** A healthy cluster with this history. By default, nothing has happened. */
-export const recordedCluster = (history: Partial<RecordedHistory>): ClusterBuilder =>
-  clusterBuilder().set(facts.history, {
+export const recordedCluster = (
+  history: Partial<RecordedHistory>,
+  builder = clusterBuilder(),
+): ClusterBuilder =>
+  builder.set(facts.history, {
     nodes: {},
     elections: null,
     leaderChanges: null,

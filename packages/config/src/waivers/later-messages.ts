@@ -9,6 +9,9 @@ const splits: Readonly<Record<string, readonly string[]>> = {
   'consistency/versions-never-fall:version-fell': ['went-back'],
   'health/metadata-path:no-read-anywhere': ['identity-differs'],
   'health/members-sound:slow-disk': ['stalling-disk'],
+  'health/nodes-stay-up:restarts': ['frequent-restarts'],
+  // A waiver from the first hour also covers the rest of the day.
+  'health/nodes-stay-up:frequent-restarts': ['restarts'],
   'health/calls-answered:ingress-silent': ['port-silent'],
   'services/calls-succeed:new-error': ['returned-error', 'loop-stopped'],
   'services/calls-succeed:returned-error': ['loop-stopped'],

@@ -39,11 +39,12 @@ export const historyReader = (): HistoryReader => {
     const hour = Math.floor(now / hourMs)
     if (last?.cluster !== cluster.id || last.hour !== hour)
       last = { cluster: cluster.id, hour, growth: await growthOf(history, cluster, now, diskCapacityBytes) }
-    return { nodes: await nodesOf(history, cluster, now - dayMs), ...last.growth }
+    return { ...(await countFailures(history, cluster, now)), ...last.growth }
   }
 }
 
-type Growth = Omit<RecordedHistory, 'nodes'>
+type Failures = Pick<RecordedHistory, 'nodes' | 'lostContacts'>
+type Growth = Omit<RecordedHistory, keyof Failures>
 
 const growthOf = async (
   history: History,
@@ -65,21 +66,24 @@ const growthOf = async (
   }
 }
 
-const nodesOf = async (
-  history: History,
-  cluster: RecordedCluster,
-  from: number,
-): Promise<RecordedHistory['nodes']> => {
-  const periods = await history.periods(cluster.id, { from, kinds: ['node', 'process'] })
-  return Object.fromEntries(
-    [...Map.groupBy(periods, ({ subject }) => subject)].map(([node, own]) => [
-      node,
-      {
-        restarts: restartsIn(own),
-        outages: own.filter(({ value, since }) => isSilent(value as NodeState) && since >= from).length,
-      },
-    ]),
-  )
+const countFailures = async (history: History, cluster: RecordedCluster, now: number): Promise<Failures> => {
+  const from = now - dayMs
+  const periods = await history.periods(cluster.id, { from, kinds: ['cluster', 'node', 'process'] })
+  const ofNodes = periods.filter(({ kind }) => kind !== 'cluster')
+  const nodes: Record<string, Failures['nodes'][string]> = {}
+  for (const [node, own] of Map.groupBy(ofNodes, ({ subject }) => subject)) {
+    // A process that was last seen before the hour may also have ended before it.
+    const restartsInHour = restartsIn(own.filter(({ until }) => until >= now - hourMs))
+    nodes[node] = {
+      restarts: restartsIn(own),
+      outages: own.filter(({ value, since }) => isSilent(value as NodeState) && since >= from).length,
+      ...(restartsInHour > 0 && { restartsInHour }),
+    }
+  }
+  return {
+    nodes,
+    lostContacts: periods.filter(({ value, since }) => value === 'no-contact' && since >= from).length,
+  }
 }
 
 /**

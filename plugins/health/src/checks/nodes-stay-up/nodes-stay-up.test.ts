@@ -7,8 +7,18 @@ import { nodesStayUp } from './nodes-stay-up.ts'
 const withNode = (restarts: number, outages: number) =>
   recordedCluster({ nodes: { N2: { restarts, outages } } })
 
+const withRestartsInHour = (restartsInHour: number) =>
+  recordedCluster({ nodes: { N2: { restarts: 10, outages: 0, restartsInHour } } })
+const withOnlyNode = (lostContacts: number) => recordedCluster({ lostContacts }, clusterBuilder({ nodes: 1 }))
+
 checkTester(nodesStayUp, {
   passes: [
+    { name: 'an only node that was rarely unreachable', snapshot: withOnlyNode(4) },
+    {
+      name: 'three nodes that this machine often could not reach',
+      snapshot: recordedCluster({ lostContacts: 9 }),
+    },
+    { name: 'many rollouts within an hour', snapshot: withPods(withRestartsInHour(10), [{}, {}, {}]) },
     { name: 'nodes without restarts', snapshot: recordedCluster({}) },
     { name: 'a few restarts and outages', snapshot: withNode(4, 4) },
     {
@@ -22,6 +32,21 @@ checkTester(nodesStayUp, {
     },
   ],
   finds: [
+    {
+      name: 'too many restarts within an hour',
+      snapshot: withRestartsInHour(5),
+      findings: [{ message: 'frequent-restarts', targets: ['N2'], data: { counts: '5 on n2 (N2)' } }],
+    },
+    {
+      name: 'ten releases in a day, without an early warning',
+      snapshot: withRestartsInHour(4),
+      findings: [{ message: 'restarts', targets: ['N2'] }],
+    },
+    {
+      name: 'an only node that keeps becoming unreachable',
+      snapshot: withOnlyNode(5),
+      findings: [{ message: 'lost-contact', targets: ['N1'], severity: 'low' }],
+    },
     {
       name: 'only the restarts within a pod',
       snapshot: withPods(withNode(9, 9), [{}, { restarts: 6 }, {}]),

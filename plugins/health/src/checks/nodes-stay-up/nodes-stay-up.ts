@@ -1,6 +1,21 @@
 import { clusterSubject, defineCheck, facts, preflight } from '@restate-preflight/core'
 import { recordedIn } from '../../recorded.ts'
 
+const keepsRestarting = {
+  summary: '{node} {node|keeps|keep} restarting',
+  details: 'Restarts in the last 24 hours: {counts}.',
+  impact:
+    'With each restart, the partitions that {node} {node|leads|lead} get new leaders, and calls wait for them.',
+  fix: [
+    {
+      text: 'In the {node|log|logs} of {node}, read the last lines that were written before each restart.',
+      tasks: ['read-log'],
+      on: '{node}',
+    },
+    'Check whether the operating system or Kubernetes stops {node|it|them}, for example because of a memory limit or a failed liveness probe.',
+  ],
+} as const
+
 /** Finds nodes that work again whenever they are checked. */
 export const nodesStayUp = defineCheck({
   id: 'health/nodes-stay-up',
@@ -28,18 +43,24 @@ export const nodesStayUp = defineCheck({
     },
   },
   messages: {
-    restarts: {
-      summary: '{node} {node|keeps|keep} restarting',
-      details: 'Restarts in the last 24 hours: {counts}.',
-      impact:
-        'With each restart, the partitions that {node} {node|leads|lead} get new leaders, and calls wait for them.',
+    restarts: keepsRestarting,
+    'frequent-restarts': {
+      ...keepsRestarting,
+      warnsEarly: true,
+      details: 'Restarts in the last hour: {counts}.',
       fix: [
-        {
-          text: 'In the {node|log|logs} of {node}, read the last lines that were written before each restart.',
-          tasks: ['read-log'],
-          on: '{node}',
-        },
-        'Check whether the operating system or Kubernetes stops {node|it|them}, for example because of a memory limit or a failed liveness probe.',
+        ...keepsRestarting.fix,
+        'If the restarts are intended, raise the option `maxRestarts` of this check.',
+      ],
+    },
+    'lost-contact': {
+      summary: '{node} {node|keeps|keep} becoming unreachable',
+      details: 'The only node stopped answering {count} times in the last 24 hours.',
+      impact:
+        'If the node was the cause, no call ran at these times. The cause can also be the network of the machine that checks it.',
+      fix: [
+        'Check the network between this machine and {node}, and the load of the node: CPU, memory and disks.',
+        { text: 'To show when it happened:', command: preflight('history') },
       ],
     },
     outages: {
@@ -54,19 +75,28 @@ export const nodesStayUp = defineCheck({
     },
   },
   run(context) {
-    const { target, options, look, available, nameOf, report } = context
+    const { target, nodes, options, look, available, nameOf, report } = context
     const node = target.id
-    const recorded = recordedIn(look('history'), context).nodes[node] ?? { restarts: 0, outages: 0 }
+    const history = recordedIn(look('history'), context)
+    const recorded = history.nodes[node] ?? { restarts: 0, outages: 0 }
     const pod = available('pods')
       .get(clusterSubject)
       ?.pods.find((one) => one.node === node)
     // After a crash, Kubernetes restarts the container in the same pod. A rollout, a drain or a user replaces the pod.
     const restarts = Math.min(recorded.restarts, pod?.restarts ?? Infinity)
-    const outages = recorded.outages - (recorded.restarts - restarts)
+    const inHour = Math.min(recorded.restartsInHour ?? 0, restarts)
+    const replacedPods = recorded.restarts - restarts
+    const outages = recorded.outages - replacedPods
+    // A run that reaches no node records nothing about the nodes.
+    const silences = nodes.length === 1 ? outages + (history.lostContacts ?? 0) : 0
     // A node that restarts is unreachable in the meantime.
-    if (restarts > options.maxRestarts)
+    if (inHour > options.maxRestarts)
+      report('frequent-restarts', { node, counts: `${inHour} on ${nameOf(node)}` }, { magnitude: restarts })
+    else if (restarts > options.maxRestarts)
       report('restarts', { node, counts: `${restarts} on ${nameOf(node)}` }, { magnitude: restarts })
     else if (outages > options.maxOutages)
       report('outages', { node, counts: `${outages} on ${nameOf(node)}` }, { magnitude: outages })
+    else if (silences > options.maxOutages)
+      report('lost-contact', { node, count: silences }, { severity: 'low', magnitude: silences })
   },
 })
