@@ -64,7 +64,7 @@ export const replayed = (recording: Recording, forMs = 60_000) => {
     now: () => Date.parse(recording.endedAt) + elapsedMs,
     sleep: async (ms) => {
       elapsedMs += ms
-      if (elapsedMs > forMs) deadline.abort()
+      if (elapsedMs > forMs) deadline.abort('deadline')
     },
   }
   const source = { live: true, collect: async () => recording }

@@ -4,6 +4,7 @@ import {
   clusterStateTable,
   instantOf,
   lifecycleOf,
+  rejoiningSeconds,
   secondsText,
   stageReached,
 } from '@restate-preflight/core/host'
@@ -17,6 +18,7 @@ import { pauseMs, type Streak, streakAfter } from '../drive/backoff.ts'
 import { judgeCondition, needsOf, type Condition, type ConditionOutcome } from './condition.ts'
 import { recentWrites, withMetadataWrites } from './recent-writes.ts'
 import { caveatsOfServing } from './not-serving.ts'
+import { describeReturningNodes } from './returning-nodes.ts'
 import type { StatusReport } from '../report/report.ts'
 
 export interface WaitInput {
@@ -82,6 +84,8 @@ interface Watched {
   /** Since when all conditions are met; null if they are not. */
   readonly heldSinceMs: number | null
   readonly heldMs: number | null
+  /** The last read at which the conditions had held for long enough. The wait then only goes on for returning nodes. */
+  readonly served: { readonly seen: Seen; readonly atMs: number } | undefined
   readonly polls: number
   readonly rpcs: number
 }
@@ -97,19 +101,27 @@ const decideWait =
   > =>
   ({ reads: [read] }, now) => {
     const { conditions, holdMs } = plan
-    const request = { needs: needsOf(conditions) }
-    if (read === undefined) return { kind: 'read', request }
-    const watched = watchedAfter(before, read, conditions)
-    const { startedMs, seen, step, heldMs, polls, rpcs, timeline } = watched
+    const needs = needsOf(conditions)
+    if (read === undefined) return { kind: 'read', request: { needs } }
+    const watched = watchedAfter(before, read, plan)
+    const { startedMs, seen, served, step, heldMs, polls, rpcs, timeline } = watched
     const { nowMs, random } = now
-    const progress = { step, unchangedMs: read.endedMs - watched.changedMs, heldMs }
+    const progress = {
+      step,
+      unchangedMs: read.endedMs - watched.changedMs,
+      heldMs: seen.returning === null ? heldMs : null,
+    }
     const end = endOf(watched, holdMs, now)
     if (end !== null) {
       const unchangedMs = nowMs - watched.changedMs
-      const outcome = outcomeOf(end, seen, conditions, { startedMs, nowMs, unchangedMs })
+      const shown = end === 'met' ? (served?.seen ?? seen) : seen
+      const outcome = outcomeOf(end, shown, conditions, { startedMs, nowMs, unchangedMs })
       const isServing =
         outcome.met && conditions.some(({ kind, word }) => word === 'serving' || kind === 'service')
-      const notes = isServing ? caveatsOfServing(seen.snapshot, seen.lifecycle) : []
+      const notes = isServing ? [...caveatsOfServing(shown.snapshot, shown.lifecycle)] : []
+      if (isServing && shown.returning !== null) notes.push(`The time ran out: ${shown.returning}.`)
+      if (shown !== seen)
+        notes.push(`The cluster has served, and is now settling (${seen.lifecycle.because}).`)
       return done({
         outcome: { ...outcome, ...(notes.length > 0 && { notes }), polls, rpcs, timeline },
         progress: { ...progress, unchangedMs },
@@ -119,24 +131,37 @@ const decideWait =
     const pause = pauseMs(watched.streak.unchangedCount, random)
     return {
       kind: 'read',
-      request,
-      atMs: nowMs + (heldMs === null ? pause : Math.min(pause, holdMs - heldMs)),
+      // Gossip takes a query on each node.
+      request: {
+        needs: seen.returning === null && served === undefined ? needs : new Set([...needs, facts.gossip.id]),
+      },
+      atMs: nowMs + (heldMs === null || heldMs >= holdMs ? pause : Math.min(pause, holdMs - heldMs)),
       progress,
       handOver: decideWait(plan, watched),
     }
   }
 
-const endOf = ({ heldMs, seen }: Watched, holdMs: number, now: Moment): WaitReport['end'] | null => {
-  if (heldMs !== null && heldMs >= holdMs) return 'met'
+const endOf = (watched: Watched, holdMs: number, now: Moment): WaitReport['end'] | null => {
+  const { seen, served } = watched
+  if (served?.seen === seen && seen.returning === null) return 'met'
   if (seen.outcomes.some(({ hopeless }) => hopeless !== null)) return 'hopeless'
   if (!now.isAborted) return null
-  return now.interruptedBy === undefined ? 'deadline' : 'interrupted'
+  if (now.interruptedBy !== undefined) return 'interrupted'
+  return isOnlyReturning(watched, holdMs, now) ? 'met' : 'deadline'
+}
+
+/** Once the others see a node again, partitions move back to it, and briefly have no leader. That is a part of its return. */
+const isOnlyReturning = ({ seen, served }: Watched, holdMs: number, { nowMs }: Moment): boolean => {
+  if (served === undefined) return false
+  if (served.seen === seen) return true
+  const areAllServing = [...seen.lifecycle.nodes.values()].every(({ state }) => state === 'serving')
+  return areAllServing && nowMs - served.atMs < holdMs + 1_000 * rejoiningSeconds
 }
 
 const watchedAfter = (
   before: Watched | undefined,
   read: TimedRead,
-  conditions: readonly Condition[],
+  { conditions, holdMs }: WaitPlan,
 ): Watched => {
   const { snapshot, endedMs } = read
   const polls = (before?.polls ?? 0) + 1
@@ -160,6 +185,7 @@ const watchedAfter = (
   ])
   const hasChanged = streak.unchangedCount === 0
   const heldSinceMs = seen.outcomes.every(({ met }) => met) ? (before?.heldSinceMs ?? endedMs) : null
+  const heldMs = heldSinceMs === null ? null : endedMs - heldSinceMs
   return {
     startedMs,
     seen,
@@ -169,7 +195,8 @@ const watchedAfter = (
     streak,
     changedMs: hasChanged ? endedMs : changedMs,
     heldSinceMs,
-    heldMs: heldSinceMs === null ? null : endedMs - heldSinceMs,
+    heldMs,
+    served: heldMs !== null && heldMs >= holdMs ? { seen, atMs: endedMs } : before?.served,
     polls,
     rpcs,
   }
@@ -180,6 +207,8 @@ interface Seen {
   readonly snapshot: Snapshot
   readonly lifecycle: Lifecycle
   readonly outcomes: readonly ConditionOutcome[]
+  /** Why the wait goes on although all conditions are met. This never fails it. */
+  readonly returning: string | null
 }
 
 interface Sight {
@@ -197,7 +226,8 @@ const see = ({ snapshot, before, conditions, timeline }: Sight): Seen => {
   ])
   const observation = { snapshot, lifecycle, reached, before }
   const outcomes = conditions.map((condition) => judgeCondition(condition, observation))
-  return { snapshot, lifecycle, outcomes }
+  const isServing = conditions.some(({ word }) => word === 'serving') && outcomes.every(({ met }) => met)
+  return { snapshot, lifecycle, outcomes, returning: isServing ? describeReturningNodes(snapshot) : null }
 }
 
 interface WaitTimes {
@@ -208,13 +238,13 @@ interface WaitTimes {
 
 const outcomeOf = (
   end: WaitReport['end'],
-  { snapshot, lifecycle, outcomes }: Seen,
+  { snapshot, lifecycle, outcomes, returning }: Seen,
   conditions: readonly Condition[],
   { startedMs, nowMs, unchangedMs }: WaitTimes,
 ): Omit<WaitOutcome, 'polls' | 'rpcs' | 'timeline'> => ({
   met: end === 'met',
   end,
-  reason: end === 'met' ? null : reasonFor(end, outcomes, nowMs - startedMs, unchangedMs),
+  reason: end === 'met' ? null : reasonFor(end, { outcomes, returning }, nowMs - startedMs, unchangedMs),
   conditions: conditions.map(({ word }, index) => ({
     for: word,
     met: outcomes[index]?.met ?? false,
@@ -235,7 +265,7 @@ const outcomeOf = (
 })
 
 const stepOf = (
-  { snapshot, lifecycle, outcomes }: Seen,
+  { snapshot, lifecycle, outcomes, returning }: Seen,
   conditions: readonly Condition[],
   timeline: readonly WaitStep[],
   afterMs: number,
@@ -250,10 +280,11 @@ const stepOf = (
     at: snapshot.endedAt,
     afterMs,
     state: stateFor(conditions, state),
-    because,
+    because: returning === null ? because : `${because}, but ${returning}`,
     waitsFor,
     nodes: Object.fromEntries([...nodes].map(([key, own]) => [key, own.state])),
     pending: conditions.flatMap(({ word }, index) => {
+      if (word === 'serving' && returning !== null) return [{ for: word, because: returning }]
       const outcome = outcomes[index]
       return outcome === undefined || outcome.met ? [] : [{ for: word, because: outcome.because }]
     }),
@@ -269,7 +300,7 @@ const stateBehind = (state: WaitState): ClusterState => (state === 'provisioned'
 
 const reasonFor = (
   end: Exclude<WaitReport['end'], 'met'>,
-  outcomes: readonly ConditionOutcome[],
+  { outcomes, returning }: Pick<Seen, 'outcomes' | 'returning'>,
   durationMs: number,
   unchangedMs: number,
 ): string => {
@@ -284,6 +315,6 @@ const reasonFor = (
     case 'deadline':
       return `timed out after ${secondsText(durationMs)}, unchanged for ${secondsText(unchangedMs)}: ${what}`
     case 'interrupted':
-      return `interrupted after ${secondsText(durationMs)}: ${what}`
+      return `interrupted after ${secondsText(durationMs)}: ${returning ?? what}`
   }
 }
