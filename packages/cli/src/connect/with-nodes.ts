@@ -26,6 +26,7 @@ export const withNodes = (settings: Settings): ChosenSettings => {
 
 /** The settings with the local node, unless they name a cluster. Restate's CLI only knows an Admin API. */
 export const withDefaultNode = (settings: Settings): ChosenSettings => {
+  suggestRestatectlAddress(settings)
   const ofCli = clusterOfCli(settings)
   if (ofCli === null) return settings
   const local = { ...settings, addresses: [localNode], adminUrl: null }
@@ -76,6 +77,7 @@ export const withLocalNode = async (
   settings: Settings,
   { evenIfDown = false }: { readonly evenIfDown?: boolean } = {},
 ): Promise<ChosenSettings> => {
+  suggestRestatectlAddress(settings)
   const ofCli = clusterOfCli(settings)
   if (ofCli === null || (isFromShell(settings) && !isLocal(ofCli))) return settings
   const local = { ...settings, addresses: [localNode] }
@@ -128,6 +130,13 @@ const isLocal = ({ adminUrl }: Settings): boolean =>
   /^(?:http:\/\/)?(?:localhost|127\.0\.0\.1|\[::1\]):9070\/?$/i.test(adminUrl ?? '')
 
 const urlOf = ({ adminUrl }: Settings): string => withoutCredentials(adminUrl ?? '')
+
+/** The variable may belong to another cluster, so it is never used unasked. One address cannot stand for several configured clusters. */
+const suggestRestatectlAddress = ({ origins, usesKubernetes, clusterNames }: Settings): void => {
+  if (origins.addresses !== 'default' || usesKubernetes || clusterNames.length > 1) return
+  if ((process.env['RESTATECTL_ADDRESS'] ?? '').trim() === '') return
+  notify('RESTATECTL_ADDRESS is not used. To read its nodes, add -s "$RESTATECTL_ADDRESS"')
+}
 
 const notified = new Set<string>()
 
