@@ -112,7 +112,7 @@ it('lets a revert through at a fixed address, with failing keys, a queue and the
   await developer.register(endpoint, { force: true })
   expect(await ask('verify', '--since', since, '--overlap', '2s')).toMatchObject({
     exitCode: 0,
-    stdout: expect.stringContaining('no worse'),
+    stdout: expect.stringContaining('fails no more'),
   })
 })
 

@@ -101,7 +101,7 @@ it('passes the same code again, although half of its calls poll by throwing and 
   await until(40, "completion_result = 'success'")
   await deploy(code)
   const verified = await ask('verify')
-  expect(verified.stdout).toMatch(/^✓ Job, revision 2, does no worse[^]*✓ Job\/approve[^]*✓ Job\/poll/)
+  expect(verified.stdout).toMatch(/^✓ Job, revision 2, fails no more[^]*✓ Job\/approve[^]*✓ Job\/poll/)
   expect(await judged()).toMatchObject({ verdict: 'ok' })
 })
 

@@ -1,7 +1,8 @@
 import { agree, counted, facts, list, preflight, valueOf } from '@restate-preflight/core'
-import { operatorResourceOf } from '@restate-preflight/core/helpers'
+import { firstOf, operatorResourceOf } from '@restate-preflight/core/helpers'
 import {
   countOf,
+  durationText,
   elapsed,
   handlerKey,
   type HandlerVerdict,
@@ -54,6 +55,7 @@ export const passed = (evidence: ReleaseEvidence): Ruling => {
             `The result rests on only ${counted(provenCalls, 'call')}, so it can miss a fault that affects some calls.`,
           ]
         : []),
+      ...describeSlowdowns(evidence),
       ...refusalNotes(evidence),
       ...evidence.verdicts.flatMap((own) => timerNotes(own, evidence)),
       ...(staleAge === null ? rolloutNotes(snapshot, release, verdicts, aloneSeconds) : []),
@@ -76,8 +78,27 @@ export const passed = (evidence: ReleaseEvidence): Ruling => {
 const claimOf = ({ smoke, handlers, release }: ReleaseEvidence): readonly [rule: string, claim: string] => {
   if (smoke !== undefined) return ['smoke-test-passed', 'passed the smoke test']
   return handlers.some(({ before, after }) => (before?.calls ?? 0) > 0 && after.calls > 0)
-    ? ['no-worse', `does no worse than ${namesOf(release).earlier}`]
+    ? ['no-worse', `fails no more than ${namesOf(release).earlier}`]
     : ['works', 'works']
+}
+
+/** Medians vary, so only a rise by both this factor and this time is named. */
+const slowdown = { factor: 2, ms: 100 } as const
+const maxSlowdowns = 3
+
+/** A release is judged by its failed and late calls, so it can pass although it is much slower. */
+const describeSlowdowns = ({ handlers }: ReleaseEvidence): readonly string[] => {
+  const slower: string[] = []
+  for (const handler of handlers) {
+    const [beforeMs, afterMs] = [handler.before?.usualMs, handler.after.usualMs]
+    if (beforeMs == null || afterMs == null) continue
+    if (afterMs >= Math.max(slowdown.factor * beforeMs, beforeMs + slowdown.ms))
+      slower.push(`${handlerKey(handler)} (${durationText(beforeMs)} → ${durationText(afterMs)})`)
+  }
+  if (slower.length === 0) return []
+  return [
+    `Slower than before: ${list(firstOf(slower, maxSlowdowns))}. Only calls that count as late fail a release; -v shows that limit.`,
+  ]
 }
 
 const refusalNotes = ({ intended }: ReleaseEvidence): readonly string[] => {

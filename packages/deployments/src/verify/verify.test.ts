@@ -58,6 +58,21 @@ describe('verify', () => {
     })
   })
 
+  it.for([
+    [1, [expect.stringMatching(/^Slower than before: Cart\/add \(50 ms → 1(?:\.0)? s\)/)]],
+    [0.06, []],
+  ] as const)(
+    'claims only what it has compared if calls take %d s instead of 50 ms',
+    async ([takes, notes]) => {
+      const all = [old(900, { takes: 0.05 }), fresh(60, { takes })]
+      expect(await verified([released({ calls: all })])).toMatchObject({
+        exitCode: 0,
+        because: 'Cart, revision 8, fails no more than revision 7',
+        notes,
+      })
+    },
+  )
+
   it('shows only the previous revision as the calls before', async () => {
     const all = [calls(60, [-800, -700], { deployment: 'dp_0' }), old(60, some(1, 3, refusal)), fresh(60)]
     expect((await verified([released({ calls: all })])).handlers).toMatchObject([

@@ -41,7 +41,7 @@ export const doubtRules = {
 export const judgeRules = {
   ...outageRules,
   ...doubtRules,
-  'as-usual': 'The calls do no worse than the baseline.',
+  'as-usual': 'The shares of failed and late calls have not clearly risen.',
   'not-seen': 'No call since the release has a result yet.',
   off: 'The setting `outages` is off for this handler.',
 } as const
