@@ -12,6 +12,12 @@ const saved = async (name: string, text: string): Promise<string> => {
 }
 
 describe('can-i configure', () => {
+  it('suggests the only key that ends with a shortened name', async () => {
+    const toml = await saved('shortened.toml', '[worker]\npartitions = 8')
+    const { stdout } = await preflight(['can-i', 'configure', toml, '--server', server])
+    expect(stdout).toContain('Did you mean default-num-partitions?')
+  })
+
   it('names what the server refuses and ignores, without secrets', async () => {
     const toml = await saved(
       'mistakes.toml',

@@ -27,6 +27,8 @@ export const weaknessIn = (snapshot: Snapshot): string | null => {
   const { members, allSlow } = membersIn(snapshot)
   const weak = members.find(({ state }) => state === 'stuck') ?? members.find(({ state }) => state === 'weak')
   if (weak !== undefined) return weaknessOf(weak, nodeNames(snapshot.nodes)(weak.node))
+  // A large value slows the reads of all nodes just as their network would.
+  if (allSlow?.cause === 'network') return 'reads are slow on every node'
   if (allSlow !== null) return `the ${allSlow.cause} of every node is slow`
   const elections = repeatedElections(termReadingOf(snapshot))
   return (

@@ -38,7 +38,12 @@ const meantBy = (path: Path, known: readonly Path[], taken: ReadonlySet<string>)
   const matches = isRenamed
     ? [...inTable, named(known, leaf).length === 1 ? elsewhere : []]
     : [elsewhere, ...inTable]
-  const found = [misspellingsOf(path, known), ...matches].find(({ length }) => length > 0) ?? []
+  const longer = known.filter((key) => leafOf(key).endsWith(`-${leaf}`))
+  // An ending that several keys share, such as `timeout`, is no hint.
+  const found =
+    [misspellingsOf(path, known), ...matches, longer.length === 1 ? longer : []].find(
+      ({ length }) => length > 0,
+    ) ?? []
   const free = best(found, (key) => Number(!taken.has(idOf(key))))
   return best(free, (key) => key.slice(0, -1).filter((part) => path.includes(part)).length)
 }

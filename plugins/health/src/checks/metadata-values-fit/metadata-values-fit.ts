@@ -44,7 +44,8 @@ export const metadataValuesFit = defineCheck({
     const { bytes: limitBytes = options.limitBytes, source = 'restate', note = '' } = limit ?? {}
     const share = bytes / limitBytes
     if (share < warnedShare) return
-    const sizes = `${target.id} has ${bytesText(bytes)} of ${bytesText(limitBytes)}${source === 'restate' ? '' : ` (the ${source === 'etcd' ? 'limit with' : 'assumed limit of'} etcd)`}`
+    const usableBytes = source === 'restate' ? Math.floor(usableShare * limitBytes) : limitBytes
+    const sizes = `${target.id} has ${bytesText(bytes)} of ${bytesText(usableBytes)}${source === 'restate' ? '' : ` (the ${source === 'etcd' ? 'limit with' : 'assumed limit of'} etcd)`}`
     const fix = [
       ...(source === 'assumed' ? [note] : []),
       ...(target.id === 'schema_registry' ? removeDeployments : []),
@@ -55,10 +56,12 @@ export const metadataValuesFit = defineCheck({
   },
 })
 
-/** Restate logs a warning from here on, and rejects values above 95%. */
+/** Restate logs a warning from here on. */
 const warnedShare = 0.8
 /** The next change may already be too large. */
 const nearlyFull = 0.9
+/** Restate rejects larger values. */
+const usableShare = 0.95
 
 const raiseEtcdLimit =
   'To make more room, raise `--max-request-bytes` on all members of etcd, and set `etcdMaxRequestBytes` to the same value. Do not exceed 4 MiB: Restate cannot read larger values from etcd.'
