@@ -1,5 +1,7 @@
+import { existsSync } from 'node:fs'
 import { constants } from 'node:os'
 import { isatty } from 'node:tty'
+import { isProgramMissing } from '@restate-preflight/core/host'
 import { findProgram } from './find-program.ts'
 import { forwardSignals } from './forward-signals.ts'
 
@@ -65,7 +67,7 @@ export const runCommand = async (
   running = false
   if (exitCode !== undefined) return exitCode
   if (signal !== undefined) return 128 + constants.signals[signal]
-  return code === 'ENOENT'
+  return isProgramMissing(code, file, env['PATH'] ?? process.env['PATH'], existsSync)
     ? { exitCode: notFound, reason: 'command not found' }
     : { exitCode: notExecutable, reason: code === 'EACCES' ? 'permission denied' : (code ?? 'unknown error') }
 }
