@@ -25,6 +25,7 @@ const others: { readonly [name: string]: string } = {
   HOSTNAME: 'name of the pod, for `guard --manage-webhook`; set by Kubernetes',
   RESTATE_AUTH_TOKEN:
     'bearer token for the Admin API; see [where tokens go](../how-to/connect-to-a-cluster.md#set-the-url-and-the-token)',
+  RESTATECTL_ADDRESS: 'not used; if no node is named, a notice suggests passing it with `-s`',
   RESTATE_HOST: "host of the Admin API for commands about deployments, as for Restate's CLI",
   RESTATE_HOST_SCHEME: '`http` (default) or `https`, for RESTATE_HOST',
   RESTATE_ENVIRONMENT: "environment of Restate's CLI, whose cluster commands about deployments use",
