@@ -1,5 +1,6 @@
 /**
  * What `set-up.mjs` can run. A task has one command, whose words are separated by spaces, and `needs` lists the tasks that run before it.
+ * It can also be a function of the options.
  * A task with a `phase` prints that line, and its own output only after a failure.
  * A group has named tasks instead, and `about` is the line that lists one.
  */
@@ -174,6 +175,10 @@ const benchmarks = {
   },
 }
 
+/** Only end-to-end tests use what is built. The others read the sources. */
+const listNeedsOfTests = (paths) =>
+  paths.some((path) => /(^|[\\/])e2e([\\/]|$)/.test(path)) ? ['server', 'build'] : ['server']
+
 export const tasks = {
   server: {
     phase: 'downloading Restate, if it is not there yet',
@@ -189,7 +194,7 @@ export const tasks = {
   release: { command: 'node tools/release.ts' },
   test: { needs: ['server'], command: 'node tools/run-tests.ts quick' },
   'test:long': { needs: ['binaries'], command: 'node tools/run-tests.ts' },
-  'test:file': { needs: ['server', 'build'], command: 'node tools/test-file.ts' },
+  'test:file': { needs: listNeedsOfTests, command: 'node tools/test-file.ts' },
   proof: { group: proofs },
   bench: { group: benchmarks },
 }

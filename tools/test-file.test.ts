@@ -28,6 +28,15 @@ it.for([
   })
 })
 
+it.for([
+  [file, 'server'],
+  ['e2e', 'server,build'],
+  ['./e2e/test/gate/readme.e2e.test.ts', 'server,build'],
+] as const)('prepares %s with %s', async ([path, needs]) => {
+  const script = "require('./tools/tasks.mjs').tasks['test:file'].needs(process.argv.slice(1)).join()"
+  expect(await node('-p', script, path)).toMatchObject({ stdout: needs })
+})
+
 it('fails the end-to-end stages if a listed file is missing', async () => {
   await using clone = await mkdtempDisposable(join(tmpdir(), 'preflight-stages-'))
   for (const path of ['e2e/test', 'e2e/vitest.config.ts'])
