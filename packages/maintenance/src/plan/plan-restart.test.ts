@@ -97,6 +97,7 @@ it('suggests kubectl instead of ssh in Kubernetes', async () => {
     /--run 'kubectl delete pod\/\{name\} -n shop && kubectl wait .* -n shop'$/,
   )
   expect((await lastStep((node) => `pod-of-${node}`))?.command).toMatch(/--run 'kubectl delete pod …'$/)
+  expect((await lastStep((node) => node.replace('n2', 'other')))?.command).toMatch(/delete pod …'$/)
   expect(await lastStep((node) => node, { to: '1.8.1' })).toEqual({
     text: expect.stringContaining('install the guard'),
   })

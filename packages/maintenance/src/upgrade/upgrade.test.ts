@@ -232,3 +232,35 @@ describe('the calls are counted', () => {
     expect(await scans(beforeUpgrade(), 'stop', '1.8.1')).toBe(0)
   })
 })
+
+it.for([
+  [[], true],
+  [[0, 1], true],
+  [[0, 1, 2, 3], false],
+] as const)('warns of a migration unless all partitions have it behind them: %j', ([migrated, isWarned]) => {
+  const cluster = withVersions('1.7.12').change(
+    facts.clusterState,
+    (view) => ({
+      ...view,
+      nodes: view.nodes.map((node) => {
+        if (node.state === 'dead') return node
+        const partitions = node.partitions.map((own) => ({
+          ...own,
+          enabledFeatures: migrated.some((id) => id === own.partitionId) ? ['vqueues'] : [],
+        }))
+        return { ...node, partitions }
+      }),
+    }),
+    'N1',
+  )
+  expect(notesOf(cluster, '1.8.1').includes('until it has migrated')).toBe(isWarned)
+})
+
+it('names a node whose settings lack one that changes', () => {
+  const complete: NodeSettings = { 'worker.invoker.concurrent-invocations-limit': '1000' }
+  const cluster = beforeUpgrade()
+    .set(facts.settings, complete, 'N1')
+    .set(facts.settings, {}, 'N2')
+    .set(facts.settings, complete, 'N3')
+  expect(notesOf(cluster, '1.8.1')).toContain('The settings of n2 (N2) could not be read')
+})
