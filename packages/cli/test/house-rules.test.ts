@@ -152,7 +152,7 @@ describe('a refusal', () => {
     const { report } = await gate(ofNodes)
     const impact = { ...report.cluster.impact, problem: 'all calls to Cart/add fail' }
     expect(pretty({ ...report, cluster: { ...report.cluster, impact } })).toMatch(
-      /^✗ \S+: a custom check stops the gate[^]*HIGH {2}Too few nodes/,
+      /^✗ \S+: Too few nodes[^]*HIGH {2}Too few nodes/,
     )
   })
 })
@@ -232,6 +232,86 @@ describe('a rule that does not stop the gate', () => {
   ])('gets no configuration if it is %s', async (_, use) => {
     expect((await gate(ofNodes, use)).report.customChecks?.configuration).toBeUndefined()
   })
+})
+
+const findLastLine = (text: string): string => text.split('\n\n').at(-1)?.replaceAll(/\s+/g, ' ') ?? ''
+const costly: Check = { ...ofNodes, facts: { metrics: facts.metrics } }
+
+it.each<[string, number, Check, Use]>([
+  ['throws', 3, { ...ofNodes, run: throwing.run }, all],
+  ['does not apply', 0, { ...ofNodes, applies: { restate: '<1' } }, all],
+  ['only runs in audits', 0, costly, all],
+  ['compares runs', 0, { ...ofNodes, phase: 'compared' }, all],
+  [
+    'is not enforced',
+    0,
+    ofNodes,
+    { config: { enforceCustomChecks: false, checks: { [rule.id]: { required: true } } } },
+  ],
+])('names a required rule that %s in the last line, and exits with %i', async (_, exitCode, check, use) => {
+  const { report } = await gate(check, use)
+  expect(report.gate.exitCode).toBe(exitCode)
+  for (const problems of [false, true])
+    expect(findLastLine(pretty(report, { problemsOnly: problems }))).toContain('acme/rule had no result')
+})
+
+it.each<[string, Check, Use]>([
+  ['is off', ofNodes, { config: { ...all.config, checks: { [rule.id]: 'off' } } }],
+  ['is skipped', ofNodes, { ...all, flags: { skip: ['acme'] } }],
+  ['is expensive and skipped', costly, { ...all, flags: { skip: ['acme'] } }],
+  ['is not selected', ofNodes, { ...all, flags: { select: ['health'] } }],
+  ['is about steps, in an audit', freeze, { ...all, profile: 'audit' }],
+  ['passes and is not required', { ...ofServices, run: () => undefined }, exempt],
+])('only shows the note about a rule that %s with -v and in JSON', async (_, check, use) => {
+  const { report } = await gate(check, use)
+  expect(pretty(report)).not.toContain(rule.id)
+  expect(pretty(report, { verbose: true })).toContain('custom check ran. acme/rule')
+  expect(report.customChecks?.notes).toHaveLength(2)
+})
+
+describe('the way for a fix', () => {
+  it('keeps what the profile skips, and lets the release through', async () => {
+    const profiles = { 'pre-deploy': { extends: 'pre-deploy', skip: ['health/leaders-spread'] } }
+    const config = { ...all.config, profiles }
+    const text = pretty((await gate(ofServices, { config })).report)
+    const skip = /To deploy the fix, add\s+`--skip\s+(\S+)`/.exec(text)?.[1]?.split(',') ?? []
+    expect(skip).toEqual(['health/leaders-spread', rule.id])
+    expect((await gate(ofServices, { config, flags: { skip } })).report.gate.exitCode).toBe(0)
+  })
+
+  it('is a waiver if the policy does not allow skipping the rule', async () => {
+    const profiles = { 'pre-deploy': { extends: 'pre-deploy', policy: { requiredChecks: [rule.id] } } }
+    const config = { ...all.config, profiles }
+    expect((await gate(ofServices, { config })).report.customChecks?.blockedFix?.advice).toContain(
+      'waiver add',
+    )
+    expect((await gate(ofServices, { config, waivers: [waiver] })).report.gate.exitCode).toBe(0)
+  })
+
+  it.each<[string, Check, Use]>([
+    ['a rule about nodes', ofNodes, all],
+    ['a rule that only warns', ofServices, exempt],
+    ['an audit', ofServices, { ...all, profile: 'audit' }],
+  ])('is not shown for %s', async (_, check, use) => {
+    expect(pretty((await gate(check, use)).report)).not.toContain('To deploy the fix')
+  })
+})
+
+it('keeps thousands of findings of a rule, and shows ten', async () => {
+  const many = defineCheck({
+    ...rule,
+    severity: 'low',
+    facts: { services: facts.services },
+    run({ facts: { services }, report }) {
+      for (let key = 0; key < 2_000; key++)
+        report(`Copy ${key} of ${services[0]?.name} has no TLS`, { key: `${key}` })
+    },
+  })
+  const { report } = await gate(many, all)
+  const findings = report.findings.filter(({ check }) => check === rule.id)
+  expect([report.gate.exitCode, findings.length]).toEqual([0, 2_000])
+  expect(findings.filter(({ evidence }) => evidence.length > 0)).toHaveLength(100)
+  expect(pretty(report).match(/has no TLS/g)).toHaveLength(10)
 })
 
 it('trusts custom checks again a minute after they have run without an unhandled error', () => {
