@@ -2,7 +2,7 @@ import { agree, counted, type Lifecycle, type Outage, type Severity } from '@res
 import { elapsed, type HandlerOutage } from '@restate-preflight/core/helpers'
 import type { Calls, Handler, Service } from '@restate-preflight/core/model'
 
-/** A check may report 100 findings. */
+/** Keeps a check within 100 findings, which all have evidence. */
 const maxFindings = 100
 
 /** Calls that are reported together, with the first of them as an example. */

@@ -69,7 +69,7 @@ export const callsSucceed = defineCheck({
 
 type Context = CheckContext<typeof repairFacts, typeof messages, typeof options>
 
-/** A check may report 100 findings. */
+/** Keeps a check within 100 findings, which all have evidence. */
 const maxOfEach = 33
 
 /** One finding for the handlers of a service that fail in the same way. */
