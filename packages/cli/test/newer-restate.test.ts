@@ -1,6 +1,7 @@
 import { facts, restatectl } from '@restate-preflight/core'
 import { isWrite, keepSafeSteps } from '@restate-preflight/core/host'
 import type { Ident, Loglet, RegisteredNode } from '@restate-preflight/core/model'
+import { formats } from '@restate-preflight/reporters/formats'
 import { type ClusterBuilder, clusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { judge } from './judge.ts'
@@ -21,6 +22,28 @@ const withUnreadableLoglets = (name: string): ClusterBuilder => {
     logs: all.logs.map((log) => ({ ...log, chain: log.chain.map((segment) => ({ ...segment, loglet })) })),
   }))
 }
+
+describe('a newer minor version', () => {
+  const line = /The cluster runs Restate/g
+  const reportOn = (binaryVersion: string) =>
+    judge(withNodes({ binaryVersion }).build(), { select: ['health/node-alive'] })
+
+  it.for(['pretty', 'markdown', 'html'] as const)(
+    'gets one line in %s, unlike a newer patch',
+    async (format) => {
+      const [newer, patched] = [await reportOn('9.0.0'), await reportOn('1.8.99')]
+      const print = await formats[format].load()
+      expect(print(newer).match(line)).toHaveLength(1)
+      expect(print(patched)).not.toMatch(line)
+      expect([newer.grade.letter, newer.gate.exitCode]).toEqual(['A', 0])
+    },
+  )
+
+  it('leaves a quiet pass quiet', async () => {
+    const print = await formats.pretty.load()
+    expect(print(await reportOn('9.0.0'), { problemsOnly: true })).toMatch(/^✓.*\n$/)
+  })
+})
 
 describe('writes', () => {
   const write = { text: 'Seal the log:', command: restatectl('logs', 'seal', '--log-id', '0') }
