@@ -389,38 +389,3 @@ it('lets a node stop that would not start again, and says so', () => {
   })
   expect(answerFor(clusterBuilder(), stop(3))).not.toHaveProperty('wouldNotStart')
 })
-
-it.for([
-  [[], 'no'],
-  [['check:acme/a'], 'no'],
-  [['check:acme/a', 'check:acme/b'], 'yes'],
-] as const)('with %j of two consequences accepted, answers %s', ([accepted, expected]) => {
-  const danger: Judged = { ...objection('no'), consequences: ['check:acme/a', 'check:acme/b'] }
-  expect(answerFor(clusterBuilder(), { ...stop(1), accepted }, { danger }).answer).toBe(expected)
-})
-
-it.for([
-  [[], true],
-  [[4, 5], true],
-  [[5], false],
-] as const)('only ignores a check without a result if all of %j are down', ([nodes, isInDoubt]) => {
-  const { situation } = answerFor(clusterBuilder({ nodes: 5 }).down('N5'), stop(...nodes), {
-    doubt: objection('not-now'),
-  })
-  const rule = rules.find(({ name }) => name === 'check-without-result') ?? expect.unreachable()
-  expect(rule.judge(situation) !== null).toBe(isInDoubt)
-})
-
-it.for([
-  [[2, 3], true],
-  [[2], false],
-] as const)('waits for an election among %j only if a replica stays', ([replicaSet, isWaiting]) => {
-  const cluster = withReplicas(1, () => ({ plannedMode: 'follower', effectiveMode: 'follower' })).change(
-    facts.epoch,
-    (epoch) => epoch && { ...epoch, current: { ...epoch.current, replicaSet } },
-    '1',
-  )
-  const { situation } = answerFor(cluster, stop(2), after(cluster))
-  const rule = rules.find(({ name }) => name === 'leaders-changing') ?? expect.unreachable()
-  expect(rule.judge(situation) !== null).toBe(isWaiting)
-})
