@@ -227,10 +227,22 @@ it('gives the one reason why a rule did not run for a manifest', async () => {
 it('needs its plugins to remove a deployment only if custom checks are enforced', async () => {
   const [config, question] = [{ plugins: ['not-installed'] }, ['can-i', 'remove', 'deployment', '--unused']]
   expect(await run(config, ...question)).toMatch(
-    /^exit 0: .*No custom check ran.*not-installed.*`enforceCustomChecks: true`/,
+    /^exit 0: .*No custom check ran.*not-installed.*`enforceCustomChecks: all`/,
   )
   expect(await run({ ...config, enforceCustomChecks: true }, ...question)).toMatch(/^exit 2: .*RP1101/)
 })
+
+it.each(['can-i restart n1', 'can-i remove deployment --unused', 'plan rolling-restart'])(
+  'only names a rule that is off with -v or in JSON, in %s',
+  async (command) => {
+    const config = { ...shared, checks: { 'acme/no-freeze': 'off' } }
+    const ask = (...flags: readonly string[]) => run(config, ...command.split(' '), ...nodes(), ...flags)
+    const brief = await ask()
+    expect(brief).toContain('0 of 3 custom checks ran')
+    expect(brief).not.toContain('acme/no-freeze')
+    for (const flags of [['-v'], ['-o', 'json']]) expect(await ask(...flags)).toContain('acme/no-freeze: off')
+  },
+)
 
 it('lets a collector query the Admin API of the run', async () => {
   const fill = async (context: ObjectContext) => context.set('blob', 'x'.repeat(300_000))

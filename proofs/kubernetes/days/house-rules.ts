@@ -39,10 +39,7 @@ export const houseRules: Day = async (stage, service) => {
     await runGate(stage, image, '--wait=30s'),
     /^refused.*frozen until 2999-01-01.*--skip acme\/no-freeze/s,
   )
-  assert.match(
-    await runGate(stage, image, '--wait=5m, --skip=acme/no-freeze'),
-    /^passed.*2 of 3 custom checks ran/s,
-  )
+  assert.match(await runGate(stage, image, '--wait=5m, --skip=acme/no-freeze'), /^passed.*acme +A +2 passed/s)
   return 'the guard and the gate job refused during the freeze, the job passed with --skip, and serve ran the other rules'
 }
 
@@ -55,6 +52,7 @@ const addImageWithRules = async (stage: Stage, dockerfile: string, commands: str
     type: 'module',
     exports: './rules.js',
     peerDependencies: { 'restate-preflight': '*' },
+    peerDependenciesMeta: { 'restate-preflight': { optional: true } },
   }
   const source = await readFile(join(root, 'docs/examples/house-rules.ts'), 'utf8')
   const [, name = '', context = ''] = /docker build -t (\S+) (\S+)/.exec(commands) ?? []

@@ -95,6 +95,11 @@ const couldCount = (finding: Finding): boolean =>
 export interface TrackedChecks {
   readonly checks: readonly PlannedCheck[]
   readonly noted: <Answer extends { readonly notes: readonly string[] }>(answer: Answer) => Answer
+  /** Shortens the result of `noted` for people: checks that are turned off only show with `-v`. */
+  readonly shorten: <Answer extends { readonly notes: readonly string[] }>(
+    answer: Answer,
+    isVerbose?: boolean,
+  ) => Answer
 }
 
 export const trackCustomChecks = ({ plugins, plan }: Prepared): TrackedChecks => {
@@ -103,8 +108,9 @@ export const trackCustomChecks = ({ plugins, plan }: Prepared): TrackedChecks =>
   const leftOut = new Map<Check, string>()
   const hasRun = (check: Check): boolean =>
     results.get(check)?.some(({ outcome }) => outcome.kind === 'pass' || outcome.kind === 'finding') === true
+  const isOff = (check: Check): boolean => plan.left.some((one) => one.check === check)
   const gapOf = (check: Check): Gap | null => {
-    if (plan.left.some((one) => one.check === check)) return disabled(check)
+    if (isOff(check)) return disabled(check)
     if (leftOut.has(check)) return { what: `did not run: ${leftOut.get(check)}` }
     const outcome = results.get(check)?.[0]?.outcome
     if (outcome === undefined)
@@ -115,6 +121,8 @@ export const trackCustomChecks = ({ plugins, plan }: Prepared): TrackedChecks =>
     if (hasRun(check)) return null
     return { what: outcome.kind === 'skipped' ? `did not run: ${outcome.reason}` : 'had no result' }
   }
+  const writeNote = (findGap: typeof gapOf): string =>
+    notesAbout(all, all.filter(hasRun).length, findGap).join(' ')
   return {
     checks: plan.planned.map((planned) =>
       all.includes(planned.check)
@@ -126,12 +134,12 @@ export const trackCustomChecks = ({ plugins, plan }: Prepared): TrackedChecks =>
         : planned,
     ),
     noted: (answer) =>
-      all.length === 0
-        ? answer
-        : {
-            ...answer,
-            notes: [notesAbout(all, all.filter(hasRun).length, gapOf).join(' '), ...answer.notes],
-          },
+      all.length === 0 ? answer : { ...answer, notes: [writeNote(gapOf), ...answer.notes] },
+    shorten: (answer, isVerbose = false) => {
+      if (isVerbose || all.length === 0) return answer
+      const note = writeNote((check) => (isOff(check) ? null : gapOf(check)))
+      return { ...answer, notes: answer.notes.with(0, note) }
+    },
   }
 }
 

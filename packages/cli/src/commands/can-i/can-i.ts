@@ -131,7 +131,7 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
       await requireKubeNode(api, namespace, kubeNode, signal)
     }
     const { canI, canIForCi, canIPretty } = await import('@restate-preflight/maintenance')
-    const { checks, noted } = trackCustomChecks(prepared)
+    const { checks, noted, shorten } = trackCustomChecks(prepared)
     const { report, snapshot } = await canI({
       tool: this.tool,
       source,
@@ -151,8 +151,8 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
     await finishForCi(run, noted(report), {
       outputs,
       exitCode: report.exitCode,
-      pretty: canIPretty,
-      ci: canIForCi,
+      pretty: (shown, style) => canIPretty(shorten(shown, flags.verbose), style),
+      ci: (shown) => canIForCi(shorten(shown, flags.verbose)),
       snapshot,
     })
   }

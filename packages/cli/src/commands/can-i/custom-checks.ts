@@ -32,6 +32,7 @@ export const customChecksOf = async (
       collectors: [],
       waivers: [],
       noted: (answer) => ({ ...answer, notes: [note, ...answer.notes] }),
+      shorten: (answer) => answer,
     }
   }
 }
@@ -47,11 +48,12 @@ const load = async (
     { forStep: true },
   )
   const { plugins, collectors } = prepared
-  const { checks, noted } = trackCustomChecks(prepared)
+  const { checks, noted, shorten } = trackCustomChecks(prepared)
   const custom = new Set(customChecksIn(plugins))
   return {
     checks: checks.filter(({ check }) => custom.has(check)),
     noted,
+    shorten,
     collectors,
     // A removal only runs checks of the step, which cannot be waived.
     waivers: isRemoval ? [] : ((await waiversOf(loaded, settings, plugins))?.waivers ?? []),

@@ -38,6 +38,11 @@ export const planFlags = {
     helpValue: 'FILE',
   }),
   output: outputFlags.output,
+  verbose: Flags.boolean({
+    char: 'v',
+    description: 'also name the custom checks that are turned off',
+    helpGroup: 'OUTPUT',
+  }),
   'no-color': outputFlags['no-color'],
 }
 
@@ -59,7 +64,7 @@ export const planCommand = async (
   const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
   const timeoutMs = flags.run === undefined ? settings.timeoutMs : maxRunMs
   using run = startRun(flags, settings, { prepared, timeoutMs })
-  const { checks, noted } = trackCustomChecks(prepared)
+  const { checks, noted, shorten } = trackCustomChecks(prepared)
   const { report, snapshot } = await runPlan(run, {
     checks,
     tool,
@@ -71,5 +76,10 @@ export const planCommand = async (
     stateFile: flags.state,
   })
   const { planPretty } = await import('@restate-preflight/maintenance')
-  run.finish(noted(report), { outputs, exitCode: report.exitCode, pretty: planPretty, snapshot })
+  run.finish(noted(report), {
+    outputs,
+    exitCode: report.exitCode,
+    pretty: (shown, style) => planPretty(shorten(shown, flags.verbose), style),
+    snapshot,
+  })
 }
