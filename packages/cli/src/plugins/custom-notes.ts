@@ -1,13 +1,7 @@
 import type { Settings } from '@restate-preflight/config'
 import { agree, type Check, counted, type Finding, list } from '@restate-preflight/core'
 import { compareSeverity, type Judgement, pluginOf, standingOf } from '@restate-preflight/core/host'
-import {
-  type CustomNotes,
-  matchesSelector,
-  type PlannedCheck,
-  refusesFrom,
-  type Report,
-} from '@restate-preflight/engine'
+import { type CustomNotes, type PlannedCheck, refusesFrom, type Report } from '@restate-preflight/engine'
 import type { Prepared } from '../check/prepare.ts'
 import { findBlockedFix } from './blocked-fix.ts'
 import { customChecksIn, enforcesCustomChecks, isGateProfile } from './custom-plugins.ts'
@@ -64,14 +58,9 @@ const gapInGate = (check: Check, report: Report, prepared: Prepared, settings: S
   if (missing !== null) return { what: missing, check, findings, isSelected: true, isIntended: false }
   const gap = whyNotCounted(planned, findings, limit)
   if (gap === null) return null
-  const isIntended = isMadeAdvisory(planned, settings) || isMeantToWarn(planned, findings, limit)
+  const isExempt = planned.advisory === true && settings.checks[check.id]?.required === false
+  const isIntended = isExempt || isMeantToWarn(planned, findings, limit)
   return { ...gap, check, findings, isSelected: true, isIntended }
-}
-
-const isMadeAdvisory = ({ check, advisory }: PlannedCheck, settings: Settings): boolean => {
-  if (advisory !== true) return false
-  if (settings.checks[check.id]?.required === false) return true
-  return settings.advisory.some((selector) => matchesSelector(selector, check))
 }
 
 /** Medium is the default severity, so it only shows an intention if it is configured. */
