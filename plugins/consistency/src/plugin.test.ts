@@ -4,6 +4,7 @@ import { clusterBuilder } from '@restate-preflight/testkit'
 import { pluginTester } from '@restate-preflight/testkit/vitest'
 import { segment, withChain } from '../test/chains.ts'
 import { registered } from '../test/compared.ts'
+import { deployed, storedAt } from '../test/deployed.ts'
 import { spread } from '../test/locations.ts'
 import { epochOfPartition0 } from '../test/processors.ts'
 import plugin from './plugin.ts'
@@ -23,6 +24,7 @@ const withoutConnection = clusterBuilder().change(
 const pinnedToDeadNode = epochOfPartition0(() => ({ leadershipPolicy: { affinity: { Node: 2 } } })).down('N2')
 const inTwoZones = spread({ zone: 2 }, ['eu.a', 'eu.a', 'eu.b'])
 const unheard = clusterBuilder().set(facts.gossip, { nodes: [{ id: 3, state: 'dead' }] }, 'N1')
+const withLostRegistry = deployed(clusterBuilder(), storedAt(3), { N1: 9, N2: 9, N3: 9 })
 
 const refusal = { path: '$.current', offset: 9, reason: 'the field context is missing' }
 const damaged = withChain(9, segment(0, 7))
@@ -39,6 +41,7 @@ const edited = withEarlierSnapshot(damaged.build(), withChain(8, segment(0, 1)).
 pluginTester(plugin, {
   snapshots: [
     edited,
+    withLostRegistry.build(),
     ...[duringUpgrade, ofVersion17, withoutConnection, pinnedToDeadNode, inTwoZones, unheard].map((builder) =>
       builder.build(),
     ),
