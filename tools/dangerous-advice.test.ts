@@ -31,16 +31,9 @@ const isDangerous = (node: ts.Node): boolean =>
     ? node.expression.getText() === 'restatectl' && dangerousCommand.test(node.getText())
     : (ts.isStringLiteralLike(node) || ts.isTemplateExpression(node)) && dangerousText.test(node.getText())
 
-/** A step is an object, or a row of a table that starts with its condition and ends with such an object. */
-const isDeclaredIn = (step: ts.Node): boolean => {
-  const isRow = ts.isArrayLiteralExpression(step) && step.elements.some(ts.isCallExpression)
-  const marks = isRow ? step.elements.at(-1) : step
-  return (
-    marks !== undefined &&
-    ts.isObjectLiteralExpression(marks) &&
-    marks.properties.some((property) => /^dangerous: (?!false)/.test(property.getText()))
-  )
-}
+const isDeclaredIn = (step: ts.Node): boolean =>
+  ts.isObjectLiteralExpression(step) &&
+  step.properties.some((property) => /^dangerous: (?!false)/.test(property.getText()))
 
 describe('advice that can destroy data or prevent a repair', () => {
   it('is declared as dangerous wherever the product gives it', () => {
@@ -48,6 +41,8 @@ describe('advice that can destroy data or prevent a repair', () => {
       .filter((file) => !file.endsWith('.test.ts') && !file.startsWith('packages/local-cluster/'))
       // Its warning replaces the advice to restart, so it must never be withheld.
       .filter((file) => file !== 'packages/engine/src/report/restart-ban.ts')
+      // It names subcommands, and has no steps.
+      .filter((file) => file !== 'packages/core/src/advice/command-effects.ts')
       .flatMap((file) =>
         dangerousStepsIn(readFileSync(join(root, file), 'utf8')).map((step) => ({ file, ...step })),
       )

@@ -66,7 +66,6 @@ export const emptyNodes = async (cluster: LocalCluster, ...nodes: readonly strin
   let last = await askToRemove(cluster, ...nodes)
   // The first attempt to trim a log may not reach the end of its old segment.
   for (let round = 0; round < 12 && last.answer !== 'yes'; round++) {
-    if (process.env['TRACE']) console.log(last.because, stepsText(last.nextSteps))
     await followSteps(last)
     last = await askToRemove(cluster, ...nodes, '--wait', '5s')
   }

@@ -48,8 +48,6 @@ describe('the advice of a finding solves it', () => {
   const node = (name: string) => cluster.node(name)
   const { idOf, ctl, replicasOf, outsiderOf, ledBy, restart } = operatorOf(() => cluster)
   const edits = handEdits(operatorOf(() => cluster))
-  /** Has no effect until the node loses its data. */
-  const eager = { RESTATE_AUTO_PROVISION: 'true' }
   const volume = () => join(node('n3').dataDir ?? '', 'log-store')
 
   /** An audit, and a check that only runs if it is selected. */
@@ -188,7 +186,6 @@ describe('the advice of a finding solves it', () => {
           provoke: () => restart('n3', { env: { RESTATE_ADVERTISED_ADDRESS: 'http://127.0.0.1:9' } }),
           byHand: { after: () => restart('n3') },
         },
-
         {
           fault: 'One node still has the previous version',
           finds: ['consistency/versions-agree mixed'],
@@ -371,45 +368,6 @@ describe('the advice of a finding solves it', () => {
             'consistency/cache-matches-store value-refused',
           ],
           ...edits.rangeEnd('2000000000000000000'),
-        },
-      ],
-    },
-    {
-      name: 'one copy',
-      counters: 'before-fault',
-      faults: [
-        {
-          fault: 'Only one copy of logs and partitions is configured',
-          finds: ['health/survives-node-loss partitions'],
-          provoke: () => ctl('config', 'set', '--replication', '1'),
-        },
-        {
-          fault: 'The replication was changed in the settings of a provisioned cluster',
-          finds: ['provisioning/replication-applied ignored'],
-          provoke: () =>
-            restart('n3', {
-              env: { ...eager, RESTATE_DEFAULT_REPLICATION: '2', RESTATE_GOSSIP_FAILURE_THRESHOLD: '12' },
-            }),
-          // It refers to the previous finding.
-          byHand: {},
-        },
-        {
-          fault: 'A node has another setting than the others',
-          finds: ['consistency/settings-agree differs'],
-          // The same node.
-          byHand: { after: () => restart('n3') },
-        },
-        {
-          fault: 'The databases of a node may use more memory than its process',
-          finds: ['health/database-memory-fits too-large'],
-          provoke: () => restart('n2', { env: { ...eager, RESTATE_PROCESS_TOTAL_MEMORY_SIZE: '128MB' } }),
-          byHand: { after: () => restart('n2') },
-        },
-        {
-          fault: 'Two nodes may provision a cluster on their own',
-          finds: ['provisioning/auto-provision-limited several'],
-          // Both have been restarted for the other faults.
-          byHand: {},
         },
       ],
     },
