@@ -1,4 +1,4 @@
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, relative } from 'node:path'
 import { defaultExclude, defineConfig, type ViteUserConfig } from 'vitest/config'
 import type { Reporter, SerializedError } from 'vitest/node'
@@ -15,7 +15,12 @@ const conditions = ['@restate-preflight/source', 'node', 'default']
 const store = (file: string, result: object): void => {
   const path = join(import.meta.dirname, '.vitest/results', `${file}.json`)
   mkdirSync(dirname(path), { recursive: true })
-  writeFileSync(path, JSON.stringify({ file, ...result }))
+  // Other packages still run while the results of one are read.
+  writeFileSync(
+    `${path}.part`,
+    JSON.stringify({ file, project: relative(import.meta.dirname, process.cwd()), ...result }),
+  )
+  renameSync(`${path}.part`, path)
 }
 
 const describeError = ({ message, stacks, diff }: SerializedError): string => {

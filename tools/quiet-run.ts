@@ -58,7 +58,7 @@ const findProjectFolders = (): ReadonlyMap<string, string> => {
 }
 
 const printPackage = (folder: string): void => {
-  const results = readResults(folder)
+  const results = readResults().filter(({ project }) => project === folder)
   const hasPassed = results.length > 0 && results.every(({ failures }) => failures.length === 0)
   console.log(`${hasPassed ? '✓' : '✗'} ${folder.padEnd(24)}${describeTotals(results)}`)
 }

@@ -4,6 +4,8 @@ import { join } from 'node:path'
 /** What `vitest.base.ts` stores for each test file. */
 export interface Result {
   readonly file: string
+  /** The folder of the package that runs the file. */
+  readonly project: string
   /** The command that runs only this file. */
   readonly command: string
   readonly ms: number
@@ -17,9 +19,9 @@ export interface Result {
 
 export const resultsFolder: string = join(import.meta.dirname, '../.vitest/results')
 
-/** The results of the test files in a folder of the repository, the slowest first. */
-export const readResults = (folder = '.'): readonly Result[] =>
-  globSync(`${folder}/**/*.json`, { cwd: resultsFolder })
+/** The results of the test files that have ended, the slowest first. */
+export const readResults = (): readonly Result[] =>
+  globSync('**/*.json', { cwd: resultsFolder })
     .map((name) => JSON.parse(readFileSync(join(resultsFolder, name), 'utf8')) as Result)
     .toSorted((a, b) => b.ms - a.ms)
 
