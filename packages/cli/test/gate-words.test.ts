@@ -49,6 +49,12 @@ describe('the output of the gate', () => {
     expect(lastLine(pretty(killed, { program: 'an \u001b[31mevil\nname' }))).toContain('an  [31mevil name')
   })
 
+  it('explains the evidence for the partitions in a sentence', () => {
+    expect(ruleLines(healthy)).toContainEqual(
+      expect.stringMatching(/^✓ {2}partitions-work +(The partitions answered|Each partition has) [a-z ]+\.$/),
+    )
+  })
+
   it('marks the rule that decided: failures before unknown checks', () => {
     const rules = { maxFindings: { medium: 0 }, minCoverage: 1 }
     const again = gateAgain(killed, { ...policy, failOn: 'never', policy: rules }, { nowMs: endedMs(killed) })

@@ -111,7 +111,7 @@ describe('a waiver', () => {
     const report = await waive(killed, waiver())
     const cause = report.findings.find(({ waiver }) => waiver !== null)
     expect(report.findings.filter(({ causedBy }) => causedBy === cause?.id)).toHaveLength(2)
-    expect(pretty(report)).toMatch(/2 more findings follow/)
+    expect(pretty(report)).toMatch(/explains 2 more findings/)
   })
 
   it('is lifted if the finding has become more severe than accepted', async () => {

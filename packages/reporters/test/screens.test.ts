@@ -111,7 +111,7 @@ describe('the consequences of a finding', () => {
 
   it('are summarised in one line below the findings', () => {
     const text = pretty(report('folded'))
-    expect(text).toContain('3 more findings follow from this (-v lists them).')
+    expect(text).toContain('also explains 3 more findings (-v lists them).')
     expect(text).not.toContain('The admin role of n3 (N3)')
   })
 

@@ -4,7 +4,7 @@ import { compareSeverity, type Judgement, pluginOf, standingOf } from '@restate-
 import { type CustomNotes, type PlannedCheck, refusesFrom, type Report } from '@restate-preflight/engine'
 import type { Prepared } from '../check/prepare.ts'
 import { findBlockedFix } from './blocked-fix.ts'
-import { customChecksIn, enforcesCustomChecks, isGateProfile } from './custom-plugins.ts'
+import { customChecksIn, enforcesCustomChecks, isGateProfile, readsServices } from './custom-plugins.ts'
 import { isLeftOutOnPurpose } from './left-out.ts'
 import { type PowerlessCheck, stoppingSettings } from './stopping-settings.ts'
 
@@ -202,13 +202,13 @@ const explainMissingResult = ({ id, phase }: Check, report: Report): string | nu
 }
 
 const whyNotCounted = (
-  { advisory }: PlannedCheck,
+  { check, advisory }: PlannedCheck,
   findings: readonly Finding[],
   limit: Settings['failOn'],
 ): Gap | null => {
   if (advisory)
     return {
-      what: 'cannot fail this gate, so that a fix can be deployed',
+      what: `can only warn here, because the profile does not count ${readsServices(check) ? 'rules about services' : 'such rules'}`,
       isConfigurable: findings.length > 0,
     }
   if (findings.length === 0 || limit === 'never') return null

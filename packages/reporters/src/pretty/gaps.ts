@@ -34,17 +34,16 @@ export const hiddenText = ({ verdict }: Report, { findings, unknown, errors }: S
   const gaps = unexplained > 0 && verdict !== 'failing' ? 0 : unknown.length
   const folded = findings.others.filter(({ causedBy }) => causedBy !== null).length
   const transient = findings.others.filter((finding) => standingOf(finding) === 'transient').length
-  const sentences = [
-    [
-      ...(gaps === 0 ? [] : [`${counted(gaps, 'check')} could not run`]),
-      ...(folded === 0
-        ? []
-        : [`${counted(folded, 'more finding')} ${agree(folded, 'follows', 'follow')} from this`]),
-    ].join(' and ') + (folded === 0 && gaps > 0 && unexplained === 0 ? ' because of this' : ''),
-    transient === 0
-      ? ''
-      : `${counted(transient, 'finding')} ${agree(transient, 'was', 'were')} gone on the re-check`,
-  ].filter((sentence) => sentence !== '')
+  const sentences: string[] = []
+  const areExplained = gaps > 0 && unexplained === 0
+  if (gaps > 0)
+    sentences.push(
+      `${areExplained ? 'Because of this problem, ' : ''}${counted(gaps, 'check')} could not run`,
+    )
+  if (folded > 0)
+    sentences.push(`${areExplained ? 'It' : 'This problem'} also explains ${counted(folded, 'more finding')}`)
+  if (transient > 0)
+    sentences.push(`${counted(transient, 'finding')} ${agree(transient, 'was', 'were')} gone on the re-check`)
   const hidden = gaps + folded + transient
   return hidden === 0 ? '' : `${sentences.join('. ')} (-v lists ${agree(hidden, 'it', 'them')}).`
 }
