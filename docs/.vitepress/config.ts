@@ -14,7 +14,8 @@ const target = 'es2022'
 
 export default defineConfig({
   title: 'restate-preflight',
-  description: 'Checks whether it is safe to deploy to a Restate cluster, upgrade it, or take a node down.',
+  description:
+    "Checks a Restate cluster's metadata store, health and provisioning, and grades it from A to F. Use it as a gate in CI, as a scheduled audit, and with your own checks.",
   lang: 'en',
   srcDir: '.vitepress/pages',
   base,

@@ -23,7 +23,7 @@ import { prepare, waiversOf } from '../check/prepare.ts'
 import { readRecording } from '../connect/source.ts'
 
 export default class Check extends PreflightCommand {
-  static override summary = 'Check a cluster and report problems.'
+  static override summary = 'Check or audit a cluster, and grade it.'
   static override description = `Reads the state of all nodes, runs the selected checks, re-checks their findings and prints a report. It never writes to a cluster.
 
 Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configuration, 3 inconclusive (a required check could not run), 130 interrupted. With --all, the first of 130, 1, 3 and 0 that applies to a cluster.`

@@ -44,7 +44,7 @@ export const connectionFlags = {
   address: Flags.string({
     char: 's',
     ...repeatable,
-    description: 'fabric address of any node; separate several by commas or repeat the flag',
+    description: 'address of any node, such as n1:5122; separate several by commas or repeat the flag',
     helpValue: 'ADDRESS',
     helpGroup: connection,
   }),

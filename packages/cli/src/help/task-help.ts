@@ -115,7 +115,7 @@ export class TaskHelp extends Help {
           names.map((name) => [name.padEnd(width), summaryOf(name)]),
         ),
       ),
-      `Flags and examples: ${bin} COMMAND --help`,
+      `Flags and examples: ${bin} COMMAND --help\nManual: ${bin} explain`,
     )
     return Promise.resolve()
   }

@@ -20,7 +20,7 @@ type FirstWord<Name> = Name extends `${infer Topic} ${string}` ? Topic : Name
 
 /** The commands and topics by task. A command can serve several tasks. */
 export const commandGroups: Readonly<Record<string, readonly FirstWord<(typeof commandNames)[number]>[]>> = {
-  'CHECK A CLUSTER': ['check', 'status', 'calls', 'wait', 'gate'],
+  'CHECK A CLUSTER': ['check', 'gate', 'status', 'calls', 'wait'],
   'DEPLOY A SERVICE': ['can-i', 'replay', 'verify'],
   'RESTART OR UPGRADE NODES': ['can-i', 'plan', 'guard'],
   'WATCH OVER TIME': ['serve', 'history', 'trend', 'forecast'],
