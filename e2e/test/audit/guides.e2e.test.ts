@@ -51,7 +51,7 @@ it('an audit finds a value that was written back, alerts, and passes after its r
   await ctl('logs seal 0 --yes')
   await cluster.waitUntilServing()
   await reader.see('audit-passes')
-  const [, nightly = 'false'] = (await reader.block('MAILTO')).split('cd /srv/audit && ')
+  const [, nightly = 'false'] = (await reader.block('MAILTO')).split('cd ~/audit && ')
   expect(await succeeds(reader, nightly)).toBe('')
   await ctl('metadata put --key bifrost_config old.json')
   await succeeds(reader, 'restate-preflight wait --for consistency/cache-matches-store')

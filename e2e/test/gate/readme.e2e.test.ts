@@ -1,7 +1,7 @@
 /** Runs the commands and the rule of the README as they are printed. If Docker works, testcontainers starts the cluster. */
 import { copyFile, mkdir, mkdtempDisposable, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { basename, delimiter, join } from 'node:path'
+import { basename, join } from 'node:path'
 import { findFreePorts, startClusterAnywhere } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
 import { expect, inject, it } from 'vitest'
@@ -19,24 +19,24 @@ it('installs from the package file, checks a cluster, and serves the three uses'
   await copyFile(inject('tarball'), at('release', basename(inject('tarball'))))
   await writeFile(at('deploy.sh'), '#!/bin/sh\necho deployed\n', { mode: 0o755 })
   const env = {
-    PATH: [at('global/bin'), process.env['PATH']].join(delimiter),
+    HOME: folder.path,
     XDG_STATE_HOME: at('state'),
-    npm_config_prefix: at('global'),
     npm_config_offline: 'true',
     FORCE_COLOR: undefined,
     RESTATE_PREFLIGHT_SKIP: apartFromPace.at(-1),
   }
+  // The scripts of the checkout have their own steps in CI.
+  const lines = (await readmeBlocks('sh')).split('\n').filter((line) => !/^$|^npm (?:run|test)/.test(line))
+  const [install, setPath, check, gate, audit, serve, ...others] = lines
+  expect(others).toEqual([])
+  const { host } = new URL(cluster.node('n1').address)
   const run = (line = '') =>
-    execa('sh', ['-c', `exec ${line.replace('HOST:5122', new URL(cluster.node('n1').address).host)}`], {
+    execa('sh', ['-c', `${setPath}; exec ${line.replace('HOST:5122', host)}`], {
       cwd: folder.path,
       env,
       reject: false,
       timeout: 180_000,
     })
-  // The scripts of the checkout have their own steps in CI.
-  const lines = (await readmeBlocks('sh')).split('\n').filter((line) => !/^$|^npm (?:run|test)/.test(line))
-  const [install, check, gate, audit, serve, ...others] = lines
-  expect(others).toEqual([])
 
   expect(await run(install)).toMatchObject({ exitCode: 0 })
   expect(await run(check)).toMatchObject({
