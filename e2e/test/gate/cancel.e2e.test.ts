@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
 import { skippedFor, unshare, whyNoOwnNetwork } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
@@ -46,6 +47,6 @@ it.skipIf(skippedFor(whyNoOwnNetwork())).for([
 ] as const)('as process 1, a signal to %s arrives once', async ([, sign]) => {
   const container = [...unshare, 'unshare', '--pid', '--fork', 'setsid', binary()]
   const findGate = async (pid: number): Promise<number> =>
-    sign * Number((await execa('pgrep', ['-P', String(pid)])).stdout)
+    sign * Number(await readFile(`/proc/${pid}/task/${pid}/children`, 'utf8'))
   expect(await cancel(container, findGate)).toEqual(['SIGTERM'])
 })
