@@ -29,10 +29,11 @@ describe.each([
   ['1407f362', 11, '--fail-on medium --config own.yaml --from snapshot-healthy.json'],
   ['fc05c720', 13, '--fail-on medium --config own.yaml --from snapshot-failing.json'],
   ['b2f958f7', 13, '--fail-on low --from snapshot-edited.json'],
+  ['330158f0', 15, '--fail-on low --from snapshot-waived.json'],
 ])('the command lines of %s', (commit, count, failing) => {
   const files = release(commit)
-  // Under their own names, each run would find them. The lines of a release with `.config` rely on that.
-  if (!existsSync(files.path('.config'))) {
+  // Under their own names, each run would find them. The lines of these releases rely on that.
+  if (!['b2f958f7', '330158f0'].includes(commit)) {
     renameSync(files.path('restate-preflight.config.yaml'), files.path('own.yaml'))
     if (existsSync(files.path('waivers.yaml')))
       renameSync(files.path('waivers.yaml'), files.path('accepted.yaml'))

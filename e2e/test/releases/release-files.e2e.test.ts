@@ -25,6 +25,7 @@ it.each([
   ['1407f362', '7f1979aaf54536e6'],
   ['fc05c720', '4e6be2bd862f17ad'],
   ['b2f958f7', 'd168c80554b914c0'],
+  ['330158f0', 'da07a52a2c83de92'],
 ])('the files of %s are unchanged', (commit, digest) => {
   const hash = createHash('sha256')
   for (const name of globSync(['**/*.*', '.config/*'], { cwd: fixture(`releases/${commit}`) }).toSorted())

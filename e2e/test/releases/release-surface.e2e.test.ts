@@ -47,6 +47,7 @@ describe('the installed package keeps what earlier releases offered:', () => {
     release('1407f362'),
     release('fc05c720'),
     release('b2f958f7'),
+    release('330158f0'),
   ]
     .map((one) => one.json<Surface>('surface.json'))
     .reduce((a, b) => ({

@@ -61,3 +61,19 @@ it('hands the last good value in the history of 0.1.6 on to the next run', async
   // The border between the first two partitions, as in partition_table.v1.json.
   expect(JSON.stringify(edit?.good)).toContain('4611686018427387903')
 })
+
+it('keeps the restore in the history of 0.1.7 for its day, with the lost deployment', async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'preflight-upgrade-'))
+  const file = join(folder.path, 'history.db')
+  writeFileSync(file, gunzipSync(readFileSync(frozen('330158f0'))))
+  await using history = await openHistory(file, { now: () => Date.UTC(2100) })
+  const [cluster] = await history.clusters()
+  const latest = await history.latest(cluster?.id ?? -1)
+  assert(latest !== null)
+  const listSetbacks = (hoursLater: number) => {
+    const takenAt = instantOf(Date.parse(latest.takenAt) + hoursLater * 3_600_000)
+    return valueOf(withEarlierSnapshot({ ...latest, takenAt }, latest), facts.earlierSnapshot)?.setbacks
+  }
+  expect(listSetbacks(23)).toMatchObject([{ deployments: [{ services: ['Mail'] }] }])
+  expect(listSetbacks(25)).toEqual([])
+})
