@@ -57,6 +57,7 @@ const run = async (command: string, ignoresErrors: boolean, attempts = 30): Prom
   const stderr = stripVTControlCharacters(printed.stderr)
   // It also returns 0 after some failures.
   if (exitCode === 0 && !/^\s*(\[ERR\]|❌)|\bERROR\b/m.test(`${stdout}\n${stderr}`)) return
+  if (ignoresErrors && stderr.includes('trim loglet operation failed')) return
   const errors = stderr.match(/^Error: .*/gm) ?? ['']
   if (
     ignoresErrors &&

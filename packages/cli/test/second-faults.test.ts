@@ -36,6 +36,14 @@ const withCopies = (cluster: ClusterBuilder, node: number) =>
     ...logs,
     defaultProvider: { kind: 'replicated' as const, replication: { node }, targetNodesetSize: 0 },
   }))
+const withCopiesInSegments = (cluster: ClusterBuilder, node: number) =>
+  cluster.change(facts.logs, (all) => ({
+    ...all,
+    logs: all.logs.map((log) => ({
+      ...log,
+      chain: log.chain.map((one) => ({ ...one, loglet: { ...one.loglet, replication: { node } } })),
+    })),
+  }))
 const withN3CountedDead = () => {
   const cluster = five()
   const dead = { id: 3, state: 'dead', lastSeenAliveAt: null } as const
@@ -214,6 +222,12 @@ describe('the writes that are computed', () => {
       withCopies(clusterBuilder(), 3).down('N3'),
       'n3',
       ['config set'],
+    ],
+    [
+      'a dead node that the old segments need',
+      withCopiesInSegments(clusterBuilder(), 3).down('N3'),
+      'n3',
+      [...removal, 'logs trim'],
     ],
     ['dead nodes that could get all copies', withCopies(five(), 4).down('N3').down('N4'), 'n3 n4', []],
     [

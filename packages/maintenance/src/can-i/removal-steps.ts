@@ -1,4 +1,11 @@
-import { type ActionDraft, type ClusterParts, nodeKey, preflight, restatectl } from '@restate-preflight/core'
+import {
+  type ActionDraft,
+  type ClusterParts,
+  nodeKey,
+  preflight,
+  restatectl,
+  writeQuorum,
+} from '@restate-preflight/core'
 import {
   destinationOf,
   findDownNodes,
@@ -37,12 +44,7 @@ export const listStepsToEmpty = (situation: Modelled): readonly ActionDraft[] =>
       text: 'Wait until the partitions have moved:',
       command: preflight('wait', '--for', 'consistency/replicas-settled'),
     })
-  if (trims)
-    steps.push({
-      text: 'Create snapshots of all partitions, and delete the older records. This requires a snapshot repository (`worker.snapshots.destination`):',
-      command: restatectl('snapshots', 'create', '--trim-log'),
-      dangerous: true,
-    })
+  if (trims) steps.push(...listStepsToTrim(situation))
   const same = ['can-i', 'remove', ...[...question.nodes].map(nodeKey)]
   // If something else has to be solved first, the answer says that instead.
   const mayBegin = keepSafeSteps(steps, snapshot, { leaving: question.nodes }).includes(takeSnapshots)
@@ -59,6 +61,39 @@ export const listStepsToEmpty = (situation: Modelled): readonly ActionDraft[] =>
 const takeSnapshots: ActionDraft = {
   text: 'Take snapshots, so that new replicas start from the current state:',
   command: restatectl('snapshots', 'create'),
+}
+
+/**
+ * Restate only confirms a trim with a write quorum of each segment, although the log servers that run delete their records anyway. After any
+ * confirmed trim, it drops the segments that are empty (`crates/bifrost/src/watchdog.rs`).
+ */
+const listStepsToTrim = ({ parts, snapshot }: Modelled): readonly ActionDraft[] => {
+  const down = findDownNodes(snapshot)
+  const view = { nodesConfiguration: parts.configuration, ready: { has: (id: number) => !down.has(id) } }
+  const blocked = parts.logs.logs.filter(({ chain }) =>
+    chain.some(({ loglet }) => loglet.kind === 'replicated' && !writeQuorum({ ...loglet, ...view }).reached),
+  )
+  const trim = (hint: string): ActionDraft => ({
+    text: `Create snapshots of all partitions, and delete the older records. ${hint}`,
+    command: restatectl('snapshots', 'create', '--trim-log'),
+    dangerous: true,
+  })
+  if (blocked.length === 0)
+    return [trim('This requires a snapshot repository (`worker.snapshots.destination`):')]
+  return [
+    trim('Ignore errors about "trim loglet operation", because too few log servers are left to confirm it:'),
+    {
+      text: 'Let Restate drop the segments that are now empty. This deletes no further record:',
+      command: restatectl(
+        'logs',
+        'trim',
+        formatRange(blocked.map(({ id }) => String(id))),
+        '--trim-point',
+        '0',
+      ),
+      dangerous: true,
+    },
+  ]
 }
 
 /** The steps after which no quorum counts on the nodes. They need no snapshots. */
