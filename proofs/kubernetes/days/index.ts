@@ -5,7 +5,7 @@ import { hungNodes } from './hung-nodes.ts'
 import { lostMachineOfAll, lostMachineOfOne, lostMachineOfThree } from './lost-machine.ts'
 import { lostRegistry } from './lost-registry.ts'
 import { operatorObjects } from './operator.ts'
-import { operatorScaling } from './operator-scaling.ts'
+import { operatorReplacement, operatorScaling } from './operator-scaling.ts'
 import { appliedTemplate, renewedCertificate } from './renewed-certificate.ts'
 
 /** The days on which the guard or our advice must not become the outage, by their names for `--scenario`. Each has a new cluster. */
@@ -21,4 +21,5 @@ export const days: ReadonlyMap<string, Day> = new Map([
   ['applied-template', appliedTemplate],
   ['operator-objects', operatorObjects],
   ['operator-scaling', operatorScaling],
+  ['operator-replacement', operatorReplacement],
 ])

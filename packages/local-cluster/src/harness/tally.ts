@@ -2,6 +2,8 @@ import { randomUUID } from 'node:crypto'
 import type { LocalNode } from '../types.ts'
 import { within } from './until.ts'
 
+type Ingress = Pick<LocalNode, 'name' | 'running' | 'ingressUrl'>
+
 /** Objects of the service `Counter`, with the values that their callers have seen. */
 export class Tally {
   /** Set it back together with the data of the cluster. */
@@ -13,7 +15,7 @@ export class Tally {
   }
 
   /** Adds 1 to each counter through these nodes. Returns what went wrong for the callers; null if nothing did. */
-  async call(nodes: readonly LocalNode[], timeoutMs: number): Promise<string | null> {
+  async call(nodes: readonly Ingress[], timeoutMs: number): Promise<string | null> {
     const objects = this.#objects
     const before = this.counts
     const round = randomUUID()
@@ -39,7 +41,7 @@ export class Tally {
 }
 
 /** The idempotency key makes a repeated call count once. */
-const add = async ({ ingressUrl }: LocalNode, object: string, round: string): Promise<number | null> => {
+const add = async ({ ingressUrl }: Ingress, object: string, round: string): Promise<number | null> => {
   try {
     const response = await fetch(`${ingressUrl}/Counter/${object}/add`, {
       method: 'POST',
