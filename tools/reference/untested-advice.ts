@@ -32,6 +32,8 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
       'consistency/removed-nodes-unused is-sequencer',
       'consistency/sequencers-run sequencer-outdated',
       'consistency/sequencers-with-leaders sequencer-elsewhere',
+      'health/leaders-spread many-leaders',
+      'health/nodes-have-work few-logs',
     ],
   },
   {
@@ -230,7 +232,6 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
       'health/replicas-intact replica-broken',
       'provisioning/one-cluster split',
       'provisioning/provisioning-complete keys-lost',
-      'provisioning/provisioning-complete keys-missing',
     ],
   },
 ]
