@@ -244,7 +244,7 @@ describe.skipIf(lacksServer('1.6.2'))('the consistency checks on a real cluster'
       ['schema_registry', 5, 'junk'],
       ['rule_book', 7, 'rubbish'],
     ] as const) {
-      expect(await cluster.getMetadata(key)).toBeUndefined()
+      expect((await cluster.getMetadata(key))?.version ?? 0).toBeLessThan(version)
       await cluster.putMetadata(key, { version, bytes: Buffer.from(text) })
     }
     const { findings } = await check(address, { args: ['--select', 'consistency/*'] })

@@ -117,12 +117,16 @@ describe('the partition snapshots of a cluster', () => {
     const [other = ''] = replicas.keys()
     // Without this, a node that had a replica earlier does not need the snapshot.
     await ctl('snapshots', 'create', '0', '--trim-log')
+    // Since their restart, the nodes only know the snapshots that they have taken themselves.
+    await ctl('snapshots', 'create', '1')
+    await vi.waitFor(async () => expect(outcomes(await audit())).toEqual(['pass', 'pass']), eventually)
     // The new replica needs the snapshot, so it moves for as long as the store does not answer.
     store.hang()
     await ctl('partitions', 'placement', 'set', '0', '--replicas', `${newcomer},${other}`)
     const gate = (profile: string) =>
       preflight(['gate', profile, '--settle', '0', '-s', cluster.addresses[0] ?? '', '--', 'true'])
-    expect((await gate('pre-deploy')).exitCode).toBe(0)
+    const deployment = await gate('pre-deploy')
+    expect(deployment.exitCode, deployment.stderr).toBe(0)
     const maintenance = await gate('maintenance')
     expect([maintenance.exitCode, maintenance.stderr]).toEqual([
       1,
