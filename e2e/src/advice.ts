@@ -6,6 +6,14 @@ import { restateBinary, restatectlBinary } from '@restate-preflight/local-cluste
 import { execa } from 'execa'
 import { binary, fixture, type Report } from './preflight.ts'
 
+/** How an operator follows the steps. */
+export interface Habits {
+  /** Whether the operator chooses the step that kills calls. */
+  readonly kills?: boolean
+  /** What the text asks a person to do between the commands. */
+  readonly beforeCommand?: (command: string) => Promise<unknown>
+}
+
 /**
  * Runs the commands of Restate that a finding suggests in a shell, as an operator would, from top to bottom. For placeholders such as
  * `<NODES>`, an operator has to decide something: commands without such a choice are alternatives that are left out. So are
@@ -15,7 +23,7 @@ import { binary, fixture, type Report } from './preflight.ts'
 export const followAdvice = async (
   finding: Pick<Report['findings'][number], 'actions'>,
   choices: Readonly<Record<string, string>> = {},
-  { kills = false } = {},
+  { kills = false, beforeCommand }: Habits = {},
 ): Promise<readonly string[]> => {
   const commands = finding.actions
     .map(({ command = '' }) => command.replaceAll(/<([A-Z]+)>/g, (all, name: string) => choices[name] ?? all))
@@ -28,6 +36,7 @@ export const followAdvice = async (
     .filter((command) => kills || !command.includes(' invocations kill'))
   for (const command of commands) {
     const step = finding.actions.find((action) => action.command === command)
+    await beforeCommand?.(command)
     await run(command, step?.text.includes('Ignore errors about') === true)
   }
   return commands.filter(

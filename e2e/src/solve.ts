@@ -1,12 +1,12 @@
 import type { LocalCluster } from '@restate-preflight/local-cluster'
 import { untilNoComplaint } from '@restate-preflight/local-cluster/harness'
-import { followAdvice } from './advice.ts'
+import { followAdvice, type Habits } from './advice.ts'
 import { recordFaults, type FaultRecord } from './fault-matrix.ts'
 import { check, problems, type Report } from './preflight.ts'
 import { startWitness } from './witness.ts'
 
 /** Something that goes wrong, and what an operator does about it. */
-export interface Fault {
+export interface Fault extends Habits {
   readonly fault: string
   /** The findings, as `check message`. The commands of the first one are executed. */
   readonly finds: readonly [string, ...(readonly string[])]
@@ -16,8 +16,6 @@ export interface Fault {
   readonly repeat?: true
   /** What an operator inserts for placeholders in commands, such as `<NODE>`. */
   readonly choices?: Readonly<Record<string, string>>
-  /** Whether the operator chooses the step that kills calls. */
-  readonly kills?: boolean
   /** What the text asks a person to do, before and after the commands. */
   readonly byHand?: { readonly before?: () => Promise<unknown>; readonly after?: () => Promise<unknown> }
 }
@@ -140,12 +138,12 @@ const provoke = async (
 
 /** Returns the commands that can change something. */
 const followAll = async (
-  { finds, byHand, choices, kills = false }: Fault,
+  { finds, byHand, choices, ...habits }: Fault,
   sightings: ReadonlyMap<string, Sighting>,
 ): Promise<readonly string[]> => {
   const finding = sightings.get(finds[0])?.finding
   await byHand?.before?.()
-  const commands = finding === undefined ? [] : await followAdvice(finding, choices, { kills })
+  const commands = finding === undefined ? [] : await followAdvice(finding, choices, habits)
   await byHand?.after?.()
   return commands
 }

@@ -1,6 +1,7 @@
 import { startCluster } from '@restate-preflight/local-cluster'
 import { snapshotSettings, startObjectStore } from '@restate-preflight/local-cluster/harness'
-import { it } from 'vitest'
+import { expect, it } from 'vitest'
+import { eventually } from '../../src/eventually.ts'
 import { solve } from '../../src/solve.ts'
 
 it('the advice for single nodes solves it', async () => {
@@ -27,6 +28,7 @@ it('the advice for single nodes solves it', async () => {
     ],
   })
   await cluster.waitUntilServing({ settled: false })
+  const listLogs = async () => (await cluster.restatectl(['logs', 'list'])).stdout
   await solve(cluster, {
     counters: 'before-fault',
     faults: [
@@ -38,6 +40,11 @@ it('the advice for single nodes solves it', async () => {
           await cluster.patchMetadata('bifrost_config', change)
           // The nodes notice the change when they write the next one.
           await cluster.restatectl(['logs', 'reconfigure', '--log-id', '0', '--yes'])
+          await expect.poll(listLogs, eventually).toMatch(/\d +local/i)
+        },
+        beforeCommand: async (command) => {
+          if (command.includes('--trim-log'))
+            await expect.poll(listLogs, eventually).not.toMatch(/\d +local/i)
         },
       },
     ],

@@ -46,11 +46,15 @@ export const logProviderReplicated = defineCheck({
         'If the node with the log stops, its partitions stop. If its disk is lost, the data is lost. No other node can take over.',
       fix: [
         {
-          text: 'Use the replicated provider. Restate then creates new segments within seconds:',
+          text: 'Use the replicated provider, and keep all nodes running until the last step has ended:',
           command: restatectl('config', 'set', '--log-provider', 'replicated', '--log-replication', '2'),
         },
         {
-          text: 'Keep all nodes running until the old segments are trimmed, because each is on a single node. This needs a snapshot repository (`worker.snapshots.destination`):',
+          text: 'Wait until each log has the kind `replicated`, which can take a minute. An earlier trim leaves records on a single node, and a restart can lose them:',
+          command: restatectl('logs', 'list'),
+        },
+        {
+          text: 'Then trim the old segments, because each is on a single node. This needs a snapshot repository (`worker.snapshots.destination`):',
           command: restatectl('snapshots', 'create', '--trim-log'),
           dangerous: true,
         },
