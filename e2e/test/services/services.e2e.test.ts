@@ -88,10 +88,11 @@ describe('services on a real server', () => {
       value,
     }))
     await cluster.patchMetadata('schema_registry', JSON.stringify(patch))
-    await vi.waitFor(
-      () => expect(developer.call('Old/hello')).rejects.toThrow(/ 400 .*deprecated/),
-      eventually,
-    )
+    // A call that the ingress still accepts would end with an error, which the later steps would count.
+    await expect
+      .poll(async () => JSON.stringify(await developer.admin('GET', '/deployments')), eventually)
+      .toContain('"max_protocol_version":2')
+    await expect(developer.call('Old/hello')).rejects.toThrow(/ 400 .*deprecated/)
 
     const plan = await preflight(['plan', 'upgrade', '--to', '1.9.0', '-s', cluster.node('n1').address])
     expect(plan.stdout.replaceAll(/\s+/g, ' ')).toContain('Restate 1.9.0 rejects all calls to Old')
