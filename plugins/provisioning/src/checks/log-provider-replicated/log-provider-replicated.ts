@@ -46,7 +46,7 @@ export const logProviderReplicated = defineCheck({
         'If the node with the log stops, its partitions stop. If its disk is lost, the data is lost. No other node can take over.',
       fix: [
         {
-          text: 'Use the replicated provider, and keep all nodes running until the last step has ended:',
+          text: 'Use the replicated provider for new segments:',
           command: restatectl('config', 'set', '--log-provider', 'replicated', '--log-replication', '2'),
         },
         {
@@ -54,7 +54,7 @@ export const logProviderReplicated = defineCheck({
           command: restatectl('logs', 'list'),
         },
         {
-          text: 'Then trim the old segments, because each is on a single node. This needs a snapshot repository (`worker.snapshots.destination`):',
+          text: 'Then trim the old segments. Keep all nodes running until they are gone, because each is on a single node. This needs a snapshot repository (`worker.snapshots.destination`):',
           command: restatectl('snapshots', 'create', '--trim-log'),
           dangerous: true,
         },
