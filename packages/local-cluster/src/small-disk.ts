@@ -21,7 +21,9 @@ export const mountDisk = (): Disk | { readonly unavailable: string } => {
   })
   if (mounted.status !== 0) {
     rmSync(path, { recursive: true })
-    return { unavailable: mounted.error?.message ?? mounted.stderr.trim() }
+    // Without the path, all tests that are skipped for this share one line.
+    const [reason = ''] = (mounted.error?.message ?? mounted.stderr).split('\n')
+    return { unavailable: reason.replace(`${path}: `, '') }
   }
   const filler = join(path, 'filler')
   // Unmounts when the pipe from this process closes, even if the process is killed. `--lazy` because a server may still be exiting.
