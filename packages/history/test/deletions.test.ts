@@ -45,6 +45,10 @@ it('keeps everything of a cluster that was checked twice, while the first days o
   for (let days = 0; days <= 367; days++) await history.record({ report: (await runAt(days * day)).report })
   expect((await history.hourlyNumbers(await shopIn(history), 0))[0]?.at).toBe(minute(2 * day))
   expect(await readMail()).toEqual(before)
+
+  // The days of the other cluster do not count towards its own ages.
+  await history.record(await runAt(368 * day, { name: 'mail', cluster: other }))
+  expect((await readMail()).runs.slice(-2)).toEqual(before.runs)
 })
 
 it('keeps the old alert of a quiet cluster, while those of a noisy one expire', async () => {
