@@ -6,11 +6,15 @@ import { basename, join } from 'node:path'
 import { skippedFor, whyNoOwnNetwork } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
 import { describe, expect, inject, it, onTestFinished } from 'vitest'
-import { binary, isRecording } from '../../src/preflight.ts'
+import { apartFromPace, binary, isRecording } from '../../src/preflight.ts'
 import { followPage, pageFile, startServer } from '../../src/tutorial.ts'
 
-/** Only a recording runs the checks that depend on the speed of the machine, so the counts of passed checks differ. */
-const comparable = (text: string): string => text.replaceAll(/[\d.]+(?:ms| passed)\b/g, 'N')
+/** Only a recording runs the checks that depend on the speed of the machine, so the counts of passed checks and a printed `--skip` differ. */
+const comparable = (text: string): string =>
+  text
+    .replaceAll(/[\d.]+(?:ms| passed)\b/g, 'N')
+    .replace(`--skip ${apartFromPace.at(-1)},`, '--skip ')
+    .replace('for that\n  release', 'for that release')
 
 const follow = async (name: string, before?: readonly string[], after?: readonly string[]) => {
   const folder = await mkdtemp(join(tmpdir(), 'tutorial-'))
@@ -38,7 +42,7 @@ describe.skipIf(skippedFor(whyNoOwnNetwork()))('on the default ports', () => {
     )
     expect(followed).toContain(await readFile(pageFile('examples/private-payments.ts'), 'utf8'))
     expect(followed).toContain('✔ finds public payments')
-    expect(followed).toContain('To deploy the fix, add `--skip acme/payments-private`')
+    expect(comparable(followed)).toContain('To deploy the fix, add `--skip acme/payments-private`')
     expect(results).toEqual(['Failed', 'Failed'])
     expect(await readFile(join(folder, 'call.txt'), 'utf8')).toContain('not public')
 
