@@ -214,6 +214,19 @@ describe('can-i remove', () => {
     })
   })
 
+  it.each([
+    ['two of three', 3, [2, 3]],
+    ['three of five', 5, [3, 4, 5]],
+  ])('only asks for the metadata store if %s nodes are gone', (_, nodes, gone) => {
+    const builder = clusterBuilder({ nodes })
+    for (let id = 1; id <= nodes; id++) builder.lose(facts.linearizableRead, `N${id}`, 'RP4099')
+    for (const id of gone) builder.down(`N${id}`)
+    expect(remove(builder, gone)).toMatchObject({
+      answer: 'no',
+      nextSteps: [{ command: 'restate-preflight status' }],
+    })
+  })
+
   it('moves the only copy of partitions away', () => {
     const builder = clusterBuilder({ nodes: 4 }).change(
       facts.epoch,

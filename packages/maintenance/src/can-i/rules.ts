@@ -20,6 +20,7 @@ import { othersTakeOver } from './yes.ts'
 import { recordsStuck } from './progress.ts'
 import { versionUnknown } from '../upgrade/path.ts'
 import { memberSlow, memberStuck } from './weak-members.ts'
+import { findOutWhy } from './ways-out.ts'
 import { nodeWouldExit, withExitWarning } from './would-exit.ts'
 
 /** An answer with the name of the rule that gave it. */
@@ -60,8 +61,13 @@ export const applyRules = (situation: NodeSituation): Ruling => {
 }
 
 /** The steps of an answer that may be printed. */
-export const finishSteps = (judged: Judged, { snapshot, question }: NodeSituation): readonly Action[] => {
+export const finishSteps = (judged: Judged, situation: NodeSituation): readonly Action[] => {
+  const { snapshot, lifecycle, question, danger } = situation
   const leaving = question.step === 'remove' ? question.nodes : undefined
+  if (leaving !== undefined && danger === null && lifecycle.state === 'metadata-unavailable')
+    return [
+      findOutWhy('No node can join or leave until the metadata store answers. To see how to bring it back:'),
+    ]
   const safe = keepSafeSteps(judged.nextSteps, snapshot, { leaving })
   return [...safe.map(toAction), ...stepToAccept(judged, question)]
 }
