@@ -72,7 +72,10 @@ export const replicasRun = defineCheck({
       details:
         'The {partition|replica is|replicas are} not active after more than a minute, and not applying records.',
       impact: fewerCopies,
-      fix: [readLog],
+      fix: [
+        readLog,
+        'If a large snapshot is still being downloaded, wait. Otherwise, check that {nodes} can reach the snapshot repository and the log servers.',
+      ],
     },
     'replica-outside': {
       summary:
