@@ -358,3 +358,17 @@ it('does not give a saved snapshot the name of the configured cluster', async ()
   const config = { clusters: { production: { addresses: ['http://127.0.0.1:9'] } } }
   expect((await runInProcess('check', { from: healthy(), config })).screen).toMatch(/^✓ test works/u)
 })
+
+it.each(['check --skip services', 'check -q --skip services', 'check -q health'])(
+  '`%s` has no caveat about what the user has left out',
+  async (line) => {
+    const { screen } = await runInProcess(line, { from: recordingOf('healthy-with-services') })
+    expect(screen).toMatch(/^✓ shop works/u)
+    expect(screen).not.toContain('Not checked')
+  },
+)
+
+it('does not blame the last of several problems for all consequences', async () => {
+  const { screen } = await runInProcess('check -q', { from: deadNodeAndService() })
+  expect(screen.replaceAll(/\s+/gu, ' ')).toMatch(/these problems/iu)
+})

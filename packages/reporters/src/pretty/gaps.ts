@@ -1,6 +1,6 @@
 import type { Report } from '@restate-preflight/engine'
 import { agree, counted, type ErrorRecord } from '@restate-preflight/core'
-import { standingOf } from '@restate-preflight/core/host'
+import { capitalized, standingOf } from '@restate-preflight/core/host'
 import { wrap } from './layout.ts'
 import { outcomeMarks } from './marks.ts'
 import { commandBlock, stepsBlock, textWidth, title, type Block, type Page } from './page.ts'
@@ -35,13 +35,17 @@ export const hiddenText = ({ verdict }: Report, { findings, unknown, errors }: S
   const folded = findings.others.filter(({ causedBy }) => causedBy !== null).length
   const transient = findings.others.filter((finding) => standingOf(finding) === 'transient').length
   const sentences: string[] = []
+  const notRun = `${counted(gaps, 'check')} could not run`
   const areExplained = gaps > 0 && unexplained === 0
-  if (gaps > 0)
-    sentences.push(
-      `${areExplained ? 'Because of this problem, ' : ''}${counted(gaps, 'check')} could not run`,
-    )
-  if (folded > 0)
-    sentences.push(`${areExplained ? 'It' : 'This problem'} also explains ${counted(folded, 'more finding')}`)
+  const problems = Math.max(findings.open.length + findings.waived.length, 1)
+  const cause = agree(problems, 'this problem', 'these problems')
+  if (areExplained) sentences.push(`Because of ${cause}, ${notRun}`)
+  if (folded > 0) {
+    const subject = areExplained ? agree(problems, 'it', 'they') : cause
+    const verb = agree(problems, 'explains', 'explain')
+    sentences.push(`${capitalized(subject)} also ${verb} ${counted(folded, 'more finding')}`)
+  }
+  if (gaps > 0 && !areExplained) sentences.push(notRun)
   if (transient > 0)
     sentences.push(`${counted(transient, 'finding')} ${agree(transient, 'was', 'were')} gone on the re-check`)
   const hidden = gaps + folded + transient

@@ -25,7 +25,8 @@ export interface PluginLine extends PluginReport {
 export interface UncheckedPlugins {
   readonly names: readonly string[]
   readonly reason: string
-  readonly isSelected: boolean
+  /** Whether the user has chosen to leave them out. */
+  readonly isIntended: boolean
   /** `not selected`, or `not checked (no fabric address was given)`. */
   readonly text: string
   /** How to check them, as a sentence; null if the reason says it. */
@@ -52,12 +53,11 @@ export const uncheckedPlugins = (report: Report): readonly UncheckedPlugins[] =>
   const byReason = Map.groupBy(unchecked, ({ reason }) => reason ?? '')
   return [...byReason].map(([reason, plugins]) => {
     const cause = parseSkipCause(reason)
-    const isSelected = cause !== 'not-selected'
     return {
       names: plugins.map(({ name }) => name),
       reason,
-      isSelected,
-      text: isSelected ? `not checked (${reason})` : reason,
+      isIntended: cause === 'not-selected' || cause === 'turned-off',
+      text: cause === 'not-selected' ? reason : `not checked (${reason})`,
       advice: cause === 'no-fabric-address' ? 'To check them, pass a node with -s.' : null,
     }
   })

@@ -124,7 +124,7 @@ const withoutKnownGaps = (scope: Scope, report: Report, hasPluginLines: boolean)
   const unchecked = uncheckedPlugins(report)
   const isKnown = (plugin: string, reason: string): boolean => {
     const line = unchecked.find(({ names }) => names.includes(plugin))
-    if (line !== undefined) return !line.isSelected || (hasPluginLines && line.reason === reason)
+    if (line !== undefined) return line.isIntended || (hasPluginLines && line.reason === reason)
     return !hasPluginLines && !report.checks.some((check) => check.plugin === plugin)
   }
   const unlisted = (part: Scope[keyof Scope], plugin: string): Scope[keyof Scope] =>
