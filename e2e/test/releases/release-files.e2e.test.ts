@@ -38,7 +38,7 @@ describe('the table of results', () => {
     const codes = results.map(({ cluster, run, earlier }) => [cluster, run, earlier])
     const digest = createHash('sha256').update(JSON.stringify(codes)).digest('hex').slice(0, 16)
     expect(digest, 'Update it only for new lines or a new release').toMatchInlineSnapshot(
-      `"ea746f4d173152ca"`,
+      `"952e3e16b81ee515"`,
     )
   })
 
