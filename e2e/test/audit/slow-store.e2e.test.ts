@@ -55,11 +55,7 @@ describe.skipIf(skip)(`the cause of a slow store${skip === undefined ? '' : ` (s
   beforeAll(async () => {
     const ports = await findFreePorts(3)
     const links = ports.map((port) => `http://127.0.0.1:${port}`)
-    const env = {
-      RESTATE_METADATA_CLIENT__ADDRESSES: JSON.stringify(links),
-      // With slow disks on a busy machine, heartbeats can miss the default of one second, and the store loses its leader.
-      RESTATE_METADATA_SERVER__RAFT_ELECTION_TICK: '50',
-    }
+    const env = { RESTATE_METADATA_CLIENT__ADDRESSES: JSON.stringify(links) }
     const nodes = links.map((advertisedAddress) => ({ advertisedAddress, env }))
     cluster = running.use(await startCluster({ driver: 'processes', nodes }))
     for (const [index, node] of cluster.nodes.entries()) {
