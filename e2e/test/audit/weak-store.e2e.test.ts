@@ -147,6 +147,8 @@ describe.skipIf(skip)(
     })
 
     it('names a slow disk, and lets only that node stop', async () => {
+      // The new replication above moves leaders and logs. On a slow disk, these writes can cost the store its leader, which is another fault.
+      await cluster.waitUntilServing()
       await using _ = await slowDisk(cluster.node('n1'), 700)
       await untilWritesTake(cluster.node('n1'), 700)
       await shows(['can-i', 'stop', 'n2'], /Not now.*wait for the disk of n1.* exit 4$/)
