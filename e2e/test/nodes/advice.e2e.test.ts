@@ -245,12 +245,20 @@ describe('the advice of a finding solves it', () => {
           provoke: () => restart('n3', { env: { RESTATE_ADVERTISED_ADDRESS: node('n2').address } }),
           byHand: { after: () => restart('n3') },
         },
+        edits.name,
+      ],
+      // A replica that starts during the following gap would keep the short range.
+      after: () => cluster.waitUntilServing(),
+    },
+    {
+      name: 'a gap, which forbids restarts',
+      counters: 'before-fault',
+      faults: [
         {
           fault: 'The range of a partition was shortened by hand',
           finds: ['consistency/key-space-covered-once gap'],
           ...edits.rangeEnd('1000000000000000000'),
         },
-        edits.name,
       ],
     },
     {
