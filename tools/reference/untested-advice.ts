@@ -200,6 +200,10 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
     ],
   },
   {
+    reason: 'The advice is followed on real servers in `edited-table.e2e.test.ts`, which records no times',
+    findings: ['consistency/partition-has-log log-changed', 'consistency/partition-has-log log-shared'],
+  },
+  {
     reason: 'Metadata or data is lost or damaged, so a person has to decide what to restore',
     findings: [
       'consistency/chain-covers-records records-cut-off',
@@ -219,7 +223,6 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
       'consistency/metadata-not-edited unknown-change',
       'consistency/partition-count-matches id-repeated',
       'consistency/partition-has-epoch replica-set-invalid',
-      'consistency/partition-has-log log-shared',
       'consistency/raft-members-agree members-differ',
       'consistency/raft-members-keep-up indexes-impossible',
       'consistency/removed-nodes-unused in-metadata-store',

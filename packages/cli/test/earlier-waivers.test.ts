@@ -18,6 +18,7 @@ const checks = (await Promise.all(Object.values(builtinPlugins).map((load) => lo
 
 /** Each pair is a message of a release, and a later one that reports some of its problems. */
 const splits = [
+  ['consistency/partition-has-log:log-missing', 'log-changed'],
   ['health/metadata-path:no-read-anywhere', 'identity-differs'],
   ['health/calls-answered:ingress-silent', 'port-silent'],
   ['services/calls-succeed:new-error', 'returned-error'],

@@ -14,16 +14,33 @@ const lagging = () =>
 it('puts a lost epoch before a more severe finding, and advises no restart until it is repaired', async () => {
   const damaged = lagging()
     .change(facts.epoch, (epoch) => epoch && { ...epoch, epoch: '0' }, '0')
-    .change(facts.partitionTable, (table) => ({
-      ...table,
-      partitions: table.partitions.map((one) => (one.id === 0 ? { ...one, start: '1' } : one)),
-    }))
+    .change(facts.epoch, () => null, '1')
   const [usual, report] = await Promise.all([judge(lagging().build()), judge(damaged.build())])
   expect(JSON.stringify(usual.findings)).toContain('restart it')
   expect(JSON.stringify(report.findings)).not.toContain('restart it')
   expect(report.findings.slice(0, 2)).toMatchObject([
     { message: 'epoch-unknown-to-store', severity: 'high', keepNodesRunning: true },
-    { message: 'gap', severity: 'critical' },
+    { message: 'epoch-missing', severity: 'critical' },
   ])
   expect(report.cluster.impact.effect).toMatch(/^Do not restart any node/)
+})
+
+it.each([
+  ['a gap', { start: '1' }],
+  ['the log of another partition', { logId: 1 }],
+  ['a log that never existed', { logId: 7 }],
+])('forbids restarts if the partition table has %s', async (_, edit) => {
+  const edited = clusterBuilder().change(facts.partitionTable, (table) => ({
+    ...table,
+    partitions: table.partitions.map((one) => (one.id === 0 ? { ...one, ...edit } : one)),
+  }))
+  const { findings } = await judge(edited.build())
+  expect(findings[0]).toMatchObject({ keepNodesRunning: true })
+})
+
+it('forbids no restart for logs that a new cluster has not created yet', async () => {
+  const young = clusterBuilder().change(facts.logs, (logs) => ({ ...logs, logs: [] }))
+  const { findings } = await judge(young.build(), { select: ['consistency/partition-has-log'] })
+  expect(findings.map(({ message }) => message)).toContain('log-missing')
+  expect(findings.filter(({ keepNodesRunning }) => keepNodesRunning)).toEqual([])
 })

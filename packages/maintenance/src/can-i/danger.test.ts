@@ -93,7 +93,7 @@ describe('a finding that forbids restarts', () => {
   it('counts if it lasts', async () => {
     await expect(askedWhile(99)).resolves.toEqual({
       answer: 'no',
-      because: 'a node that stops now may not start again: No node accepts a value',
+      because: 'a node that stops now may not start again, or may lose state: No node accepts a value',
       pauses: [2_000, 13_000],
     })
   })
@@ -101,7 +101,7 @@ describe('a finding that forbids restarts', () => {
   it('is named first if it is certain, and ends the wait for others', async () => {
     await expect(askedWhile(99, [check, certain])).resolves.toEqual({
       answer: 'no',
-      because: 'a node that stops now may not start again: The value is wrong',
+      because: 'a node that stops now may not start again, or may lose state: The value is wrong',
       pauses: [2_000],
     })
   })

@@ -66,7 +66,7 @@ const dangerIn = (checks: readonly JudgedCheck[], snapshot: Snapshot): Judged | 
   return {
     ...noDetails,
     answer: 'no',
-    because: `a node that stops now may not start again: ${summary}`,
+    because: `a node that stops now may not start again, or may lose state: ${summary}`,
     blockers: [{ subsystem: 'metadata', reason: summary, count: targets.length, examples: [] }],
     nextSteps: actions,
     consequences,

@@ -48,7 +48,7 @@ it('does not show how to restart the nodes while they may not start again', asyn
   const checks = [{ check, required: true, options: {} }]
   await expect(planOf(clusterBuilder(), { checks })).resolves.toMatchObject({
     exitCode: 5,
-    stoppedBy: 'a node that stops now may not start again: A value is damaged',
+    stoppedBy: 'a node that stops now may not start again, or may lose state: A value is damaged',
     nextSteps: [{ text: 'Repair it.' }, { text: 'To go ahead anyway, add --accept check:test/guard' }],
   })
   await expect(planOf(clusterBuilder(), { checks, accepted: ['check:test/guard'] })).resolves.toMatchObject({

@@ -180,7 +180,7 @@ describe('a rolling restart', () => {
     })
     const cluster = clusterOf()
     const { stoppedBy, asked } = await roll(cluster, { checks: [{ check, required: true, options: {} }] })
-    expect(stoppedBy).toBe('a node that stops now may not start again: A value is damaged')
+    expect(stoppedBy).toBe('a node that stops now may not start again, or may lose state: A value is damaged')
     expect(asked).toMatchObject({
       answer: 'no',
       nextSteps: [{ text: 'Repair it.' }, { text: 'To go ahead anyway, add --accept check:test/guard' }],

@@ -13,11 +13,12 @@ export const keySpaceCoveredOnce = defineCheck({
   settleMs: 0,
   messages: {
     gap: {
+      keepNodesRunning: true,
       summary: 'Some keys belong to no partition',
       details: 'No partition covers {ranges}.',
       impact:
-        'Requests for these keys fail with "Cannot find partition". Requests for other keys work, so the problem looks intermittent.',
-      fix: [correctByHand('consistency/key-space-covered-once')],
+        'Requests for these keys fail with "Cannot find partition". Requests for other keys work, so the problem looks intermittent. A node that restarts can lose the state of the missing keys.',
+      fix: [keepRunning, correctByHand('consistency/key-space-covered-once')],
     },
     overlap: {
       keepNodesRunning: true,

@@ -80,7 +80,7 @@ checkTester(partitionHasLog, {
     {
       name: 'a partition that names a log that does not exist',
       snapshot: withLog(1, 77),
-      findings: [{ message: 'log-missing', targets: ['1'], data: { log: 77 } }],
+      findings: [{ message: 'log-changed', targets: ['1'], data: { log: 77 } }],
     },
   ],
   unknown: [

@@ -12,7 +12,17 @@ import type { PartitionTable } from '@restate-preflight/core/model'
 import { isNotLocated } from '../../causes.ts'
 import { unlocatedServers } from '../../locations.ts'
 import { logsCannotBeReplicated, logShortfall } from '../../shortfall.ts'
-import { correctByHand } from '../../repairs.ts'
+import { correctByHand, keepRunning } from '../../repairs.ts'
+
+const correctLogId = [
+  keepRunning,
+  'Stop writing to the affected partitions.',
+  {
+    text: 'Check the log_id of each partition. A partition without a log_id uses the log with its own ID:',
+    command: restatectl('metadata', 'get', '--key', 'partition_table'),
+  },
+  correctByHand('consistency/partition-has-log'),
+] as const
 
 export const partitionHasLog = defineCheck({
   id: 'consistency/partition-has-log',
@@ -40,18 +50,19 @@ export const partitionHasLog = defineCheck({
         { text: 'To show the existing logs:', command: restatectl('logs', 'list') },
       ],
     },
+    'log-changed': {
+      keepNodesRunning: true,
+      summary: '{partition|Partition|Partitions} {partition} {partition|was|were} assigned to another log',
+      details: 'The partition table names {log|log|logs} {log}, which {log|does|do} not exist.',
+      impact: 'A node that restarts uses an empty log, and can lose state.',
+      fix: correctLogId,
+    },
     'log-shared': {
+      keepNodesRunning: true,
       summary: 'Partitions {sharing} share {log|log|logs} {log}',
       details: 'Partitions {sharing} write to log {log}.',
-      impact: 'Each of these partitions applies the records of the others, so their data is wrong.',
-      fix: [
-        'Stop writing to these partitions.',
-        {
-          text: 'Check the log_id of each partition. A partition without a log_id uses the log with its own ID:',
-          command: restatectl('metadata', 'get', '--key', 'partition_table'),
-        },
-        correctByHand('consistency/partition-has-log'),
-      ],
+      impact: 'A node that restarts reads the log of another partition, and can lose state.',
+      fix: correctLogId,
     },
   },
   run({ target, facts, lifecycle, report }) {
@@ -67,7 +78,10 @@ export const partitionHasLog = defineCheck({
     }
     for (const log of new Set(byId.get(target.id)?.map(({ logId }) => logId))) {
       if (logWithId(logs, String(log)) === undefined) {
-        report('log-missing', { partition: target.id, log }, { follows: causes() })
+        const data = { partition: target.id, log }
+        // Restate gives each partition the log with its own ID.
+        if (String(log) === target.id) report('log-missing', data, { follows: causes() })
+        else report('log-changed', data)
       }
       const sharing = [...new Set(byLog.get(log)?.map(({ id }) => id))]
       if (sharing.length < 2) continue
