@@ -5,8 +5,8 @@ import {
   type Http2ServerResponse,
   type Http2Session,
 } from 'node:http2'
-import type { AddressInfo } from 'node:net'
 import { createEndpointHandler } from '@restatedev/restate-sdk'
+import { findFreePorts } from './free-ports.ts'
 import { until } from './harness/until.ts'
 import type { LocalNode } from './types.ts'
 
@@ -35,9 +35,10 @@ export const serveEndpoint = async (
     sessions.add(session)
     session.once('close', () => sessions.delete(session)).on('error', () => undefined)
   })
-  server.listen(port, '127.0.0.1')
+  // The kernel would repeat the port of a closed endpoint. For a known address, Restate confirms the old deployment and discovers nothing.
+  const [used = port] = port === 0 ? await findFreePorts(1) : []
+  server.listen(used, '127.0.0.1')
   await once(server, 'listening')
-  const { port: used } = server.address() as AddressInfo
   return {
     uri: `http://127.0.0.1:${used}`,
     port: used,

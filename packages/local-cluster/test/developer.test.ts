@@ -1,7 +1,7 @@
 import { createServer } from 'node:http'
 import { expect, it, onTestFinished } from 'vitest'
 import { listen } from '../src/harness/listen.ts'
-import { developerAt } from '../src/services.ts'
+import { developerAt, serveEndpoint } from '../src/services.ts'
 
 /** An Admin API, and an ingress that learns of the service Cart after this number of requests. */
 const startNode = async (lag: number) => {
@@ -30,4 +30,13 @@ it('does not wait after a dry run, or on a node without an ingress', async () =>
   const node = await startNode(Infinity)
   expect(await developerAt(node).register(endpoint, { dry_run: true })).toBe('dp_1')
   expect(await developerAt({ ...node, ingressUrl: '' }).register(endpoint)).toBe('dp_1')
+})
+
+it('gives no endpoint the address of an earlier one', async () => {
+  const addresses = new Set<string>()
+  for (let count = 0; count < 500; count++) {
+    await using served = await serveEndpoint(() => undefined)
+    addresses.add(served.uri)
+  }
+  expect(addresses.size).toBe(500)
 })
