@@ -45,7 +45,7 @@ const running = (shape: MembersShape, restartsAtMs = Infinity) => {
 
 const idle = { N1: null, N2: null, N3: null }
 const quick = { medianMs: 3, longestMs: 40 }
-const writing = (medianMs: number, longestMs: number): MembersShape => ({
+const writing = (medianMs: number | null, longestMs: number): MembersShape => ({
   fsyncMs: idle,
   recentWrites: { N1: quick, N2: quick, N3: { medianMs, longestMs } },
 })
@@ -63,6 +63,20 @@ it.each<[string, MembersShape, string, number]>([
   const snapshot = await withMemberReads(source, clock).collect(request)
   expect([membersIn(snapshot).members[2]?.state, clock.now()]).toEqual([state, ms])
 })
+
+it.each([
+  ['slow', 700, 4_000],
+  ['stalled', [700, 4], 4_000],
+  ['stalled', 4, 2_000],
+])(
+  'finds a disk %s if its quantiles show one long write, and its fsyncs take %j ms',
+  async (expected, N3, ms) => {
+    const { source, clock } = running({ ...writing(null, 707), fsyncMs: { N3 } })
+    const { members } = membersIn(await withMemberReads(source, clock).collect(request))
+    expect(members[2]?.state).toBe('weak')
+    expect([members[2]?.slowness?.stalls ? 'stalled' : 'slow', clock.now()]).toEqual([expected, ms])
+  },
+)
 
 it.each([
   [false, 2_000],

@@ -7,7 +7,15 @@ import { derived } from '../facts/derived.ts'
 import { settlingSeconds } from '../lifecycle/cluster-view.ts'
 import type { Member, MemberRead, Slowness } from '../model/index.ts'
 import { intervalsIn, meanMs, samplesIn, seriesOf } from './intervals.ts'
-import { isMeasured, judgeDisks, judgeLinks, type Pace, type ReadNode, standsOut } from './paces.ts'
+import {
+  isMeasured,
+  judgeDisks,
+  judgeLinks,
+  mayStaySlow,
+  type Pace,
+  type ReadNode,
+  standsOut,
+} from './paces.ts'
 import { memberThresholds as limits } from './thresholds.ts'
 
 /** What the reads of `facts.memberReads` show. */
@@ -35,6 +43,7 @@ export const membersOf: (reads: readonly MemberRead[]) => Members = derived(
       needsRead:
         (reads.length === 1 && nodes.some(({ now }) => (now.fsync ?? now.reads) !== null)) ||
         [...disks, ...links].includes('suspect') ||
+        mayStaySlow(nodes, disks) ||
         nodes.some(
           (node, index) =>
             progressOf(node, reads) === 'suspect' || (!standsOut(disks[index]) && mayHang(node, nodes)),

@@ -33,6 +33,13 @@ export const judgeDisks = (nodes: readonly ReadNode[], at: Instant): readonly Pa
   })
 }
 
+/** Quantiles can make steady slowness look like one long write. If the last fsyncs of a stalled disk were slow too, another read decides. */
+export const mayStaySlow = (nodes: readonly ReadNode[], disks: readonly Pace[]): boolean =>
+  judgeMeans(nodes, 'disk').some((mean, index) => {
+    const disk = disks[index]
+    return mean === 'suspect' && typeof disk === 'object' && disk.stalls !== undefined
+  })
+
 /** A node can go for seconds without reading the store. Its median then decides, unless a newer read shows a repair. */
 export const judgeLinks = (nodes: readonly ReadNode[]): readonly Pace[] => {
   const means = judgeMeans(nodes, 'network')
