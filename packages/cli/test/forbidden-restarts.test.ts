@@ -1,4 +1,5 @@
 import { facts } from '@restate-preflight/core'
+import type { Segment } from '@restate-preflight/core/model'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { judge } from './judge.ts'
@@ -36,6 +37,37 @@ it.each([
   }))
   const { findings } = await judge(edited.build())
   expect(findings[0]).toMatchObject({ keepNodesRunning: true })
+})
+
+const withChain = (edit: (first: Segment, other: Segment) => readonly Segment[]) =>
+  clusterBuilder().change(facts.logs, (value) => {
+    const [first, other] = value.logs.map(({ chain }) => chain[0] ?? expect.unreachable())
+    const chain = edit(first ?? expect.unreachable(), other ?? expect.unreachable())
+    return { ...value, logs: value.logs.map((log) => (log.id === 0 ? { ...log, chain } : log)) }
+  })
+
+const seal = { kind: 'sealed', permanent: false, params: {} } as const
+
+it.each<[string, Parameters<typeof withChain>[0]]>([
+  ['id-shared', (first, other) => [{ ...first, loglet: other.loglet }]],
+  ['lsn-out-of-order', (first) => [{ ...first, baseLsn: '0' }]],
+  [
+    'sealed-inside',
+    (first) => [
+      { ...first, loglet: seal },
+      { ...first, index: first.index + 1, baseLsn: '9' },
+    ],
+  ],
+])('forbids restarts if the segments of a log give %s', async (message, edit) => {
+  const { findings } = await judge(withChain(edit).build())
+  expect(findings).toContainEqual(expect.objectContaining({ message, keepNodesRunning: true }))
+})
+
+it('forbids no restart for a log that is sealed until its next write', async () => {
+  const sealed = withChain((first) => [first, { ...first, baseLsn: '1000000', loglet: seal }])
+  const { findings } = await judge(sealed.build())
+  expect(findings.map(({ message }) => message)).toContain('not-reopened')
+  expect(findings.filter(({ keepNodesRunning }) => keepNodesRunning)).toEqual([])
 })
 
 it('forbids no restart for logs that a new cluster has not created yet', async () => {

@@ -1,6 +1,6 @@
 import { defineCheck, facts, logWithId, restatectl } from '@restate-preflight/core'
 import type { Segment } from '@restate-preflight/core/model'
-import { correctByHand } from '../../repairs.ts'
+import { correctByHand, keepRunning } from '../../repairs.ts'
 
 const restoreLogs = [
   'Stop writing to the cluster.',
@@ -18,12 +18,12 @@ export const chainOrdered = defineCheck({
   settleMs: 0,
   messages: {
     'lsn-out-of-order': {
+      keepNodesRunning: true,
       summary: 'The segments of {log|log|logs} {log} start at LSNs that are out of order',
       details:
         '{log|Log|Logs} {log}: segment {index} starts at LSN {baseLsn}. Start of the segment before it: {previous}.',
-      impact:
-        'Readers miss records, or read some of them twice. The replicas of the partition no longer match.',
-      fix: restoreLogs,
+      impact: 'Readers miss records, or read some of them twice. A node that restarts can lose state.',
+      fix: [keepRunning, ...restoreLogs],
     },
     'index-out-of-order': {
       summary: 'The segments of {log|log|logs} {log} have indexes that are out of order',

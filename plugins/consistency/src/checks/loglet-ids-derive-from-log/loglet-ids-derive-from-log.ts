@@ -1,7 +1,7 @@
 import { defineCheck, derived, facts, logWithId, restatectl, type Target } from '@restate-preflight/core'
 import type { Log, Logs } from '@restate-preflight/core/model'
 import { undecoded } from '../../undecoded.ts'
-import { correctByHand } from '../../repairs.ts'
+import { correctByHand, keepRunning } from '../../repairs.ts'
 
 export const logletIdsDeriveFromLog = defineCheck({
   id: 'consistency/loglet-ids-derive-from-log',
@@ -13,11 +13,13 @@ export const logletIdsDeriveFromLog = defineCheck({
   settleMs: 0,
   messages: {
     'id-shared': {
+      keepNodesRunning: true,
       summary: '{log|Log|Logs} {log} {log|has|have} segments that share a loglet',
       details: '{loglet|Loglet|Loglets} {loglet} {loglet|is|are} used by {places}.',
       impact:
-        'Log servers store records by loglet, so the records of these segments overwrite each other or mix.',
+        'Log servers store records by loglet, so the records of these segments overwrite each other or mix. A node that restarts can lose state.',
       fix: [
+        keepRunning,
         'Stop writing to these partitions.',
         {
           text: 'To show the segments:',

@@ -14,7 +14,7 @@ import { isNotLocated } from '../../causes.ts'
 import { logsCannotBeReplicated, logShortfall } from '../../shortfall.ts'
 import { undecoded } from '../../undecoded.ts'
 import { unlocatedServers } from '../../locations.ts'
-import { correctByHand } from '../../repairs.ts'
+import { correctByHand, keepRunning } from '../../repairs.ts'
 
 export const logsOpen = defineCheck({
   id: 'consistency/logs-open',
@@ -69,10 +69,12 @@ export const logsOpen = defineCheck({
       ],
     },
     'sealed-inside': {
+      keepNodesRunning: true,
       summary: '{log|Log|Logs} {log} {log|has|have} a seal before the end',
       details: '{log|Log|Logs} {log}: seal at LSN {baseLsn} (segment {index}), with segments after it.',
-      impact: 'Readers stop at the seal and miss all later records.',
+      impact: 'Readers stop at the seal and miss all later records. After a restart, calls can hang.',
       fix: [
+        keepRunning,
         'Stop writing to the {log|log|logs}.',
         { text: 'To show the segments:', command: restatectl('logs', 'describe', '{log}', '--all') },
         correctByHand('consistency/logs-open'),

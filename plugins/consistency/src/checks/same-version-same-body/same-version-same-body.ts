@@ -40,7 +40,7 @@ export const sameVersionSameBody = defineCheck({
       summary: '{key} {key|has|have} different contents under the same version',
       details: 'Version {version} of {key}: {holders}.',
       impact:
-        'The nodes work with different metadata, and do not notice it because they compare only versions.',
+        'The nodes work with different metadata, and do not notice it because they compare only versions. A node that restarts loads the stored content, and can lose state.',
       fix: [
         'Check whether nodes of two clusters are mixed (provisioning/one-cluster), or whether the metadata store was edited by hand.',
         {
