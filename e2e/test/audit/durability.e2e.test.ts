@@ -49,8 +49,9 @@ describe('the partition snapshots of a cluster', () => {
     for (const node of cluster.nodes) {
       await node.stopGracefully()
       await node.start()
+      // Restate's shutdown can hang for a minute while the metadata store has no leader.
+      await cluster.waitUntilServing({ settled: false })
     }
-    await cluster.waitUntilServing({ settled: false })
   }
 
   it('are not needed as long as the logs are complete', async () => {

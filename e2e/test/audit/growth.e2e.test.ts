@@ -60,6 +60,7 @@ describe.skipIf(program.skip)('a cluster that has grown', () => {
     for (const node of cluster.nodes) {
       await node.stopGracefully()
       await node.start({ env })
+      await cluster.waitUntilServing({ settled: false })
     }
   }
   /** Writes different values of 20 kB this many times. */

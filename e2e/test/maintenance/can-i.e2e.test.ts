@@ -130,6 +130,7 @@ describe('a cluster with one replica of each partition, whose nodes differ', () 
       await cluster.node(name).stopGracefully()
       const env = { RESTATE_ROLES: '["admin","log-server","metadata-server","http-ingress"]' }
       await cluster.node(name).start({ env })
+      await cluster.waitUntilServing({ settled: false })
     }
     await cluster.waitUntilServing()
     // The partitions that came from n2 and n3 have complete logs, so only the missing role stops them.
