@@ -117,6 +117,12 @@ describe.skipIf(isSkipped)('this build, next to an earlier release', () => {
       }, eventually)
     }
 
+    /** The findings about a lost node change until its peers have declared it dead, and have replaced its replicas. */
+    const loseNode = async (): Promise<void> => {
+      await kill('n3', 'degraded')()
+      await shop.cluster.waitUntilServing()
+    }
+
     const ofServices: readonly Row[] = [
       ['check audit', 'a node'],
       ['check default', 'the Admin API'],
@@ -136,7 +142,7 @@ describe.skipIf(isSkipped)('this build, next to an earlier release', () => {
     // Each fault comes on top of those before it.
     describe.for([
       { fault: 'a failing service', provoke: releaseBug, rows: ofServices },
-      { fault: 'one node down', provoke: kill('n3', 'degraded'), rows: ofNodes },
+      { fault: 'one node down', provoke: loseNode, rows: ofNodes },
       { fault: 'a lost quorum', provoke: kill('n2', 'metadata-unavailable'), rows: ofNodes },
     ])('with $fault', ({ provoke, rows }) => {
       beforeAll(provoke)
