@@ -1,6 +1,6 @@
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { findEffect, isWrite } from '@restate-preflight/core/host'
+import { isWrite, listEffects } from '@restate-preflight/core/host'
 import { expect, it } from 'vitest'
 
 const root = join(import.meta.dirname, '..')
@@ -23,15 +23,18 @@ it('knows what each restatectl command in the source does', () => {
     }),
   )
   expect(steps.length).toBeGreaterThan(50)
-  const unlisted = steps.filter((step) => findEffect(step) === undefined).map(({ text }) => text)
+  const unlisted = steps
+    .filter((step) => listEffects(step).some(({ changes }) => changes === 'unknown'))
+    .map(({ text }) => text)
   // It shares the words of `metadata patch` and `put` with its scripts.
   expect([...new Set(unlisted)]).toEqual(['plugins/consistency/src/repairs.ts'])
 })
 
 it('has no write on the page of a check or an error that runs with an example ID', () => {
-  const writes = findAll('{plugins/*/src/checks/*,docs/reference/errors}/*.md', /restatectl\s[^`]*/g).filter(
-    isWrite,
-  )
+  const writes = findAll(
+    '{plugins/*/src/checks/*,docs/reference/errors}/*.md',
+    /restatectl\s[a-z-][^`]*/g,
+  ).filter(isWrite)
   expect(writes.length).toBeGreaterThan(10)
   expect(writes.filter(({ command }) => /\bN\d|(?<!replication|:)\s\d/.test(command))).toEqual([])
 })

@@ -4,7 +4,7 @@
  */
 
 import { type ActionDraft, type ActionText, draftOf } from './action.ts'
-import { listRestatectlArguments } from './command-effects.ts'
+import { listRestatectlCalls } from './command-effects.ts'
 import { splitPartitions } from '../cluster/split-logs.ts'
 import { preflight } from './command.ts'
 import { derived } from '../facts/derived.ts'
@@ -43,7 +43,7 @@ export const withoutDanger = (
   // A snapshot is harmless unless it is taken of the wrong data: replicas start from it, and Restate trims the log after it.
   const isWithheld = (step: ActionText): boolean =>
     draftOf(step).dangerous === true ||
-    (caution.kind === 'logs-split' && listRestatectlArguments(step).includes('snapshots'))
+    (caution.kind === 'logs-split' && listRestatectlCalls(step).flat().includes('snapshots'))
   const first = steps.findIndex(isWithheld)
   return steps.flatMap((step, index) => (index === first ? caution.instead : isWithheld(step) ? [] : step))
 }

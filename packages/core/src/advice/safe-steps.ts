@@ -13,7 +13,7 @@ import { partsOf } from '../what-if/parts-of.ts'
 import { listNodes, nodeNames } from '../words/node-names.ts'
 import { agree } from '../words/words.ts'
 import { type ActionDraft, type ActionText, commandOf, draftOf } from './action.ts'
-import { findEffect, isWrite, listRestatectlArguments } from './command-effects.ts'
+import { isWrite, listEffects, listRestatectlCalls } from './command-effects.ts'
 import { preflight } from './command.ts'
 import { type Basis, cautionFor, withoutDanger } from './dangerous-steps.ts'
 import { askAboutUnknownState } from './unknown-states.ts'
@@ -63,11 +63,12 @@ const findPrerequisite = (
 ): ActionDraft | null => {
   const unknownState = steps.some(isWrite) ? askAboutUnknownState(snapshot) : null
   if (unknownState !== null) return unknownState
-  const changes = new Set(
-    steps.filter((step) => !letsNodeStart(step, snapshot)).map((step) => findEffect(step)?.changes),
+  const effects = steps.filter((step) => !letsNodeStart(step, snapshot)).flatMap(listEffects)
+  const changes = effects.map((effect) => effect.changes)
+  const movesCopies = changes.some((one) =>
+    ['replication', 'placement', 'membership', 'unknown'].includes(one),
   )
-  const movesCopies = changes.has('replication') || changes.has('placement') || changes.has('membership')
-  if ((movesCopies || changes.has('logs')) && areSnapshotsAhead(snapshot)) return replaceSnapshots
+  if ((movesCopies || changes.includes('logs')) && areSnapshotsAhead(snapshot)) return replaceSnapshots
   return movesCopies ? askForMissingNodes(snapshot, leaving) : null
 }
 
@@ -91,8 +92,9 @@ const askForMissingNodes = (snapshot: Snapshot, leaving: ReadonlySet<number>): A
 
 /** A log server exits at its start in these states, so changing them is the only way to bring it back. */
 const letsNodeStart = (step: ActionText, snapshot: Snapshot): boolean => {
-  const args = listRestatectlArguments(step).flatMap((arg) => arg.split(','))
-  if (!args.includes('read-write')) return false
+  const [call = [], ...others] = listRestatectlCalls(step)
+  const args = call.flatMap((arg) => arg.split(','))
+  if (others.length > 0 || !args.includes('read-write')) return false
   const registered = valueOf(snapshot, facts.nodesConfiguration)?.nodes ?? []
   const named = registered.filter(({ id }) => args.includes(nodeKey(id)))
   return (

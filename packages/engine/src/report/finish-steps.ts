@@ -1,8 +1,8 @@
 import type { Action, ActionText, Finding, Snapshot } from '@restate-preflight/core'
 import {
   commandOf,
-  findEffect,
   keepSafeSteps,
+  listEffects,
   podsIn,
   type ServerStep,
   stepsInPods,
@@ -68,10 +68,10 @@ const untilFirstRisk = (steps: readonly ServerStep[], ban: RestartBan): readonly
 const stopsNode = ({ tasks = [] }: ServerStep): boolean =>
   tasks.some((task) => task === 'restart' || task === 'configure' || task === 'stop')
 
-const changesKey = ({ action }: ServerStep, keys: readonly string[]): boolean => {
-  const start = findEffect(action)?.buildsOn
-  return start !== undefined && keys.some((key) => key.startsWith(start))
-}
+const changesKey = ({ action }: ServerStep, keys: readonly string[]): boolean =>
+  listEffects(action).some(
+    ({ buildsOn }) => buildsOn !== undefined && keys.some((key) => key.startsWith(buildsOn)),
+  )
 
 const plainStep = (step: ActionText): ServerStep => ({ action: toAction(step), tasks: [], nodes: undefined })
 
