@@ -41,4 +41,10 @@ describe('the state file of a plan', () => {
     removeState(file)
     expect(openState(file, plan).done).toEqual([])
   })
+
+  it('keeps a first node whose upgrade has not ended, without blocking another plan', () => {
+    saveState(file, { ...plan, to: '1.8.1', done: [], begun: 'N2' })
+    expect(openState(file, { ...plan, to: '1.8.1' }).begun).toBe('N2')
+    expect(openState(file, plan)).toEqual({ ...plan, done: [] })
+  })
 })

@@ -161,6 +161,31 @@ describe('a rolling restart', () => {
     expect({ stoppedBy, done: done.toSorted() }).toEqual({ stoppedBy: null, done: ['N1', 'N2', 'N3', 'N4'] })
   })
 
+  it.each([
+    ['first', 'N2', []],
+    ['last', 'N1', ['N2', 'N3']],
+  ])('does not pass over the %s node if it has crashed on the new version', async (_, id, before) => {
+    const cluster = clusterOf({ version: '1.8.1' })
+    let state = {}
+    const input = {
+      to: '1.8.1',
+      onDone: (done: readonly string[], begun?: string) => (state = { done, begun }),
+      restart: (node: Parameters<RollInput['restart']>[0]) => {
+        if (node.id === id) cluster.down.add(id)
+        return cluster.restart(node)
+      },
+    }
+    await roll(cluster, input)
+    const again = await roll(cluster, { ...input, ...state })
+    expect(again.stoppedBy).toContain(`(${id}) is unreachable`)
+    expect([again.done, again.left[0]?.id]).toEqual([before, id])
+
+    cluster.down.clear()
+    const { stoppedBy, done } = await roll(cluster, { ...input, ...state })
+    expect({ stoppedBy, done }).toEqual({ stoppedBy: null, done: ['N2', 'N3', 'N1'] })
+    expect(cluster.restarted).toEqual(done)
+  })
+
   it('stops before a node that the cluster needs', async () => {
     const cluster = clusterOf()
     cluster.down.add('N3')

@@ -29,6 +29,8 @@ export interface RollInput extends Pick<AskInput, 'source' | 'checks' | 'signal'
   readonly to: string | undefined
   /** IDs of nodes that restarted in an earlier run. */
   readonly done: readonly string[]
+  /** The ID of the node whose upgrade an earlier run has begun, and not seen end. */
+  readonly begun?: string | undefined
   /** How long to wait for each yes, and for each node to come back, in milliseconds. */
   readonly waitMs: number
   /** How long the cluster may pause for each node, in milliseconds. Default: not at all. */
@@ -37,8 +39,8 @@ export interface RollInput extends Pick<AskInput, 'source' | 'checks' | 'signal'
   readonly accepted?: readonly string[] | undefined
   /** Restarts a node. Resolves to an exit code. */
   restart(node: PlannedNode): Promise<number>
-  /** Called after each node that restarted, with all of them. */
-  onDone(done: readonly string[]): void
+  /** Called after each node that restarted, with all of them. Also called before the upgrade of a node, with its ID. */
+  onDone(done: readonly string[], begun?: string): void
   onEvent(event: RollEvent): void
 }
 
@@ -94,6 +96,8 @@ export const rollThrough = async (input: RollInput): Promise<Rolled> => {
     if (asked.answer !== 'yes') return end(asked.because, asked)
     input.onEvent({ kind: 'restarting', node })
     const before = generationOf(asked.situation.snapshot, node)
+    // A node registers its new version before it serves, so a later run could take it for done.
+    if (to !== undefined) input.onDone(progress.done, node.id)
     const exitCode = await input.restart(node)
     const { missing } =
       exitCode === 0
@@ -119,7 +123,7 @@ interface RollProgress extends Pick<Rolled, 'done' | 'left'> {
 const progressIn = (
   snapshot: Snapshot,
   earlier: readonly string[],
-  { to, downtimeMs }: RollInput,
+  { to, downtimeMs, begun }: RollInput,
 ): RollProgress | null => {
   const parts = partsOf(snapshot, lifecycleOf(snapshot))
   if ('unread' in parts) return null
@@ -129,6 +133,12 @@ const progressIn = (
     (id) => to === undefined || nodes.find((node) => node.id === id)?.version === to,
   )
   const left = nodes.filter(({ id, version }) => !done.includes(id) && isLeftFor(to, version))
+  const unfinished = nodes.find(({ id, version }) => id === begun && version === to && !done.includes(id))
+  if (unfinished !== undefined) {
+    if (whyNotBack(snapshot, unfinished, { before: -1, to }) !== null)
+      return { done, left: [unfinished, ...left], mustServe: [unfinished] }
+    done.push(unfinished.id)
+  }
   // A node that fails after its restart may fail because of it, for example because of the new version. And an accepted pause is only for the
   // next node.
   const mustServe = nodes.filter((node) =>

@@ -71,7 +71,7 @@ export const runPlan = async (
   // Before the first restart, so that no name can stop the plan halfway.
   for (const node of plan.nodes) fill(command, node)
   const fingerprint = valueOf(snapshot, facts.nodesConfiguration)?.clusterFingerprint ?? null
-  const state = openState(stateFile, { fingerprint, to: to ?? null })
+  let state = openState(stateFile, { fingerprint, to: to ?? null })
   if (state.done.length > 0)
     process.stderr.write(`${printable(continuation(stateFile, state.done.map(nodeNames(snapshot.nodes))))}\n`)
   if (to !== undefined) for (const note of plan.notes) process.stderr.write(`… ${printable(note)}\n`)
@@ -82,6 +82,7 @@ export const runPlan = async (
     checks,
     to,
     done: state.done,
+    begun: state.begun,
     waitMs,
     downtimeMs,
     accepted,
@@ -92,7 +93,10 @@ export const runPlan = async (
       const ended = await runCommand([fill(command, node)], { shell: true })
       return typeof ended === 'number' ? ended : ended.exitCode
     },
-    onDone: (done) => saveState(stateFile, { ...state, done }),
+    onDone: (done, begun) => {
+      state = { ...state, done, begun }
+      saveState(stateFile, state)
+    },
     onEvent: (event) => {
       progress.done()
       if (event.kind === 'waiting') progress.blocked(event.because, event.leftMs)
@@ -100,7 +104,8 @@ export const runPlan = async (
     },
   })
   progress.done()
-  if (rolled.stoppedBy === null || rolled.done.length === 0) removeState(stateFile)
+  const isUntouched = rolled.done.length === 0 && state.begun === undefined
+  if (rolled.stoppedBy === null || isUntouched) removeState(stateFile)
   const whereDone = rolled.done.length === 0 ? '' : ` ${stateFile} contains the nodes that are done.`
   // Waiting does not help the only node of a cluster.
   const canContinue = rolled.stoppedBy !== null && rolled.asked?.rule !== 'only-node'

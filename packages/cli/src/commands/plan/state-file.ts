@@ -14,18 +14,22 @@ export interface PlanState {
   readonly to: string | null
   /** IDs of the nodes that have restarted. */
   readonly done: readonly string[]
+  /** The ID of the node whose upgrade has begun, and not ended. */
+  readonly begun?: string | undefined
 }
 
 /**
  * The state of an interrupted run with the same plan, or else a new one.
  * @throws PreflightError RP1007 if the file belongs to another cluster or plan, RP1225 if its format is newer.
  */
-export const openState = (file: string, plan: Omit<PlanState, 'done'>): PlanState => {
+export const openState = (file: string, plan: Pick<PlanState, 'fingerprint' | 'to'>): PlanState => {
   if (!existsSync(file)) return { ...plan, done: [] }
   const state = parse(readFileSync(file, 'utf8'))
   refuseUnknownVersion(file, state?.version, version)
   if (Array.isArray(state?.done) && state.fingerprint === plan.fingerprint && state.to === plan.to)
     return state
+  // A plan that has failed at its first node must not block another one.
+  if (state?.begun !== undefined && state.done?.length === 0) return { ...plan, done: [] }
   throw new PreflightError(
     'RP1007',
     `${file} belongs to another cluster or plan. Delete it, or use another file with --state.`,
