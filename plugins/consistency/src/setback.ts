@@ -6,7 +6,7 @@ const maxListed = 4
 /** The message for a cluster whose nodes have all started since it has lost metadata. It forbids no restart, and advises no write. */
 export const wentBack = {
   summary: 'The cluster went back to an earlier state, or its metadata was edited',
-  details: 'All nodes have started since {since}. {losses}.',
+  details: 'All running nodes have started since {since}. {losses}.',
   impact:
     'After a restore, all calls, state and deployments since the backup are lost. No node has the earlier metadata any more, and writing it back can stop the cluster.',
   fix: [

@@ -4,7 +4,7 @@
  */
 
 import { isDrained } from '../cluster/holdings.ts'
-import { findSnapshotsAhead } from '../cluster/snapshots-ahead.ts'
+import { findAllSnapshotsAhead } from '../cluster/snapshots-ahead.ts'
 import { isDown } from '../error/silence.ts'
 import { derived } from '../facts/derived.ts'
 import { facts } from '../facts/facts.ts'
@@ -23,6 +23,8 @@ export interface Purpose {
   readonly finding?: Basis
   /** The nodes that the steps remove. */
   readonly leaving?: ReadonlySet<number> | undefined
+  /** Set while no node may start. It takes the place of the step that brings nodes back. */
+  readonly insteadOfStart?: ActionDraft | undefined
 }
 
 /**
@@ -32,10 +34,10 @@ export interface Purpose {
 export const keepSafeSteps = (
   steps: readonly ActionText[],
   snapshot: Snapshot,
-  { finding, leaving = new Set() }: Purpose = {},
+  purpose: Purpose = {},
 ): readonly ActionText[] => {
-  const cautious = withoutDanger(steps, cautionFor(snapshot, finding))
-  const before = findPrerequisite(cautious, snapshot, leaving)
+  const cautious = withoutDanger(steps, cautionFor(snapshot, purpose.finding))
+  const before = findPrerequisite(cautious, snapshot, purpose)
   if (before === null) return cautious
   // Steps build on the writes before them.
   const firstWrite = cautious.findIndex(isWrite)
@@ -59,7 +61,7 @@ export const findDownNodes = derived((snapshot: Snapshot): ReadonlySet<number> =
 const findPrerequisite = (
   steps: readonly ActionText[],
   snapshot: Snapshot,
-  leaving: ReadonlySet<number>,
+  { leaving = new Set(), insteadOfStart }: Purpose,
 ): ActionDraft | null => {
   const unknownState = steps.some(isWrite) ? askAboutUnknownState(snapshot) : null
   if (unknownState !== null) return unknownState
@@ -68,8 +70,10 @@ const findPrerequisite = (
   const movesCopies = changes.some((one) =>
     ['replication', 'placement', 'membership', 'unknown'].includes(one),
   )
-  if ((movesCopies || changes.includes('logs')) && areSnapshotsAhead(snapshot)) return replaceSnapshots
-  return movesCopies ? askForMissingNodes(snapshot, leaving) : null
+  if ((movesCopies || changes.includes('logs')) && findAllSnapshotsAhead(snapshot).size > 0)
+    return replaceSnapshots
+  const bringBack = movesCopies ? askForMissingNodes(snapshot, leaving) : null
+  return bringBack && (insteadOfStart ?? bringBack)
 }
 
 /** Null if the steps remove all missing nodes, and no node that runs. */
@@ -99,17 +103,6 @@ const letsNodeStart = (step: ActionText, snapshot: Snapshot): boolean => {
   const named = registered.filter(({ id }) => args.includes(nodeKey(id)))
   return (
     named.length > 0 && named.every(({ storageState }) => ['data-loss', 'disabled'].includes(storageState))
-  )
-}
-
-const areSnapshotsAhead = (snapshot: Snapshot): boolean => {
-  const logFacts = {
-    table: valueOf(snapshot, facts.partitionTable),
-    logs: valueOf(snapshot, facts.logs),
-    tails: valueOf(snapshot, facts.logletTails),
-  }
-  return [...valuesOf(snapshot, facts.clusterState).values()].some(
-    (view) => findSnapshotsAhead(view, logFacts).size > 0,
   )
 }
 

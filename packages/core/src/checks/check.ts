@@ -121,6 +121,8 @@ export interface FindingDetails {
   readonly severity?: Severity
   /** Affected targets, if they differ from the current target. */
   readonly targets?: readonly Target[]
+  /** Lifts the `keepNodesRunning` of the message, once a restart can no longer make things worse. */
+  readonly allowsRestarts?: boolean
   /** For a check with `facts.step`: whether waiting helps, so that the answer is "not now" instead of "no". Default false. */
   readonly notNow?: boolean
   /** Size of the problem. If it grows, `can-i register` refuses a finding that exists today. Default 1. */

@@ -1,5 +1,7 @@
 import { derived, logWithId } from '../facts/derived.ts'
+import { facts } from '../facts/facts.ts'
 import type { ClusterStateView, LogletTails, Logs, PartitionTable } from '../model/index.ts'
+import { type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
 
 /** The facts that show how far the log servers have received each log. */
 export interface LogFacts {
@@ -28,6 +30,17 @@ export const findSnapshotsAhead = (
     if (archived < BigInt(last.baseLsn) + BigInt(records)) ahead.delete(id)
   }
   return ahead
+}
+
+/** The same in the views of all admin nodes. */
+export const findAllSnapshotsAhead = (snapshot: Snapshot): ReadonlySet<number> => {
+  const logFacts: LogFacts = {
+    table: valueOf(snapshot, facts.partitionTable),
+    logs: valueOf(snapshot, facts.logs),
+    tails: valueOf(snapshot, facts.logletTails),
+  }
+  const views = [...valuesOf(snapshot, facts.clusterState).values()]
+  return new Set(views.flatMap((view) => [...findSnapshotsAhead(view, logFacts)]))
 }
 
 /** The offset of the first record in a loglet. */

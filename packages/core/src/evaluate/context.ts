@@ -95,6 +95,8 @@ export const contextFor = (
     if (mistake !== null) throw new TypeError(mistake)
     const { fix = texts.fix ?? [], key = null, severity = check.severity, targets = [target] } = details
     const { magnitude = 1, follows = [], causes, shows } = details
+    const { keepNodesRunning: _, ...withoutBan } = texts
+    const own = details.allowsRestarts === true ? withoutBan : texts
     findings += 1
     const evidence = findings > maxWithEvidence ? [] : evidenceOf(cited.flatMap((citations) => citations()))
     add(
@@ -103,7 +105,7 @@ export const contextFor = (
         ...(details.notNow === true && { notNow: true as const }),
         ...(causes && { causes }),
         ...(shows && { shows }),
-        texts: { ...texts, fix: isList(fix) ? fix : [fix] },
+        texts: { ...own, fix: isList(fix) ? fix : [fix] },
       }),
     )
   }

@@ -77,6 +77,7 @@ const properties: Readonly<Record<keyof FindingDetails, Test>> = {
   severity: [(value) => severities.some((severity) => severity === value), `one of ${severities.join(', ')}`],
   targets: [listOf(isTarget), "a list of targets, such as { kind: 'node', id: 'N3' }"],
   magnitude: [Number.isFinite, 'a number'],
+  allowsRestarts: [(value) => typeof value === 'boolean', 'true or false'],
   notNow: [(value) => typeof value === 'boolean', 'true or false'],
   follows: [listOf(isCause), 'a list of causes with check and target'],
   causes: [listOf(isOutage), 'a list of entries of lifecycle.outages'],

@@ -69,7 +69,7 @@ export interface Witnesses {
   readonly processes: readonly ServerProcess[]
   /** Whether the value is older than `seenAt`, because an older version has recorded it without its processes. */
   readonly areAssumed?: true
-  /** Which nodes have started between `seenAt` and the current snapshot. */
+  /** Which nodes have started between `seenAt` and the current snapshot. With `all`, some may be down instead, but none has the value. */
   readonly started: 'none' | 'some' | 'all' | 'unclear'
 }
 
@@ -141,6 +141,8 @@ export interface EarlierMetadata {
   readonly deployments?: readonly Pick<Deployment, 'id' | 'address' | 'services'>[] | undefined
   /** All features that `nodes_config` has had; null if it never contained a list of features. */
   readonly features: readonly string[] | null
+  /** The processes that last ran with all of these features; missing in snapshots of older versions. */
+  readonly featureSighting?: { readonly witnesses: Witnesses } | undefined
   /** The policies of partitions, by partition ID. */
   readonly policies: { readonly [partition: string]: PartitionPolicies }
 }

@@ -29,6 +29,7 @@ export const earlierMetadataOf = (
     firstSeenAt,
     deployments: keepDeployments(before, snapshot, stored),
     features: union(before?.features ?? null, features),
+    featureSighting: updateFeatureSighting(before, snapshot),
     policies: { ...before?.policies, ...policiesOf(snapshot) },
   }
 }
@@ -80,6 +81,19 @@ const updateSightings = (
     },
   ]
   return sightings.filter((one) => one.keys.length > 0 && one.witnesses.processes.length > 0)
+}
+
+/** Nodes read the features when they start, so the processes that have started since a loss never had them. */
+const updateFeatureSighting = (
+  before: EarlierMetadata | undefined,
+  snapshot: Snapshot,
+): EarlierMetadata['featureSighting'] => {
+  const configuration = valueOf(snapshot, facts.nodesConfiguration)
+  const witnesses = witnessesOf(snapshot)
+  if (configuration === undefined || witnesses.processes.length === 0) return before?.featureSighting
+  const hasAll = (before?.features ?? []).every((feature) => configuration.features?.includes(feature))
+  if (hasAll) return { witnesses }
+  return before?.featureSighting ?? { witnesses: { ...witnesses, areAssumed: true } }
 }
 
 /** Uses the version in the value, like the nodes do. The envelope of a damaged value can contain any version. */

@@ -106,7 +106,10 @@ const withStarts = (summary: EarlierSnapshot, snapshot: Snapshot): EarlierSnapsh
     ...one,
     witnesses: witnessesAt(one.witnesses, snapshot),
   }))
-  return { ...summary, metadata: { ...metadata, sightings } }
+  const featureSighting = metadata.featureSighting && {
+    witnesses: witnessesAt(metadata.featureSighting.witnesses, snapshot),
+  }
+  return { ...summary, metadata: { ...metadata, sightings, featureSighting } }
 }
 
 /** The facts of a snapshot. Where it has no value, that of the last run that read the fact. */

@@ -27,7 +27,7 @@ export const editsUntil = (
 ): readonly MetadataEdit[] => {
   if (isRedacted(snapshot) || isRedacted(earlier)) return []
   const known = (valueOf(earlier, facts.earlierSnapshot)?.edits ?? []).map((edit) =>
-    withWitnesses(edit, snapshot),
+    withWitnesses(edit, snapshot, earlier),
   )
   const configuration = valueOf(snapshot, facts.nodesConfiguration)
   if (configuration === undefined) return known
@@ -66,12 +66,11 @@ export const witnessesByKey = (metadata: EarlierMetadata | undefined): ReadonlyM
 export const isComparedKey = (key: string): boolean =>
   metadataKeys.some((one) => one === key) || parseEpochKey(key) !== null
 
-/** An edit that an older version has recorded gets the processes that run now. It lasts until they have all ended. */
-const withWitnesses = (edit: MetadataEdit, snapshot: Snapshot): MetadataEdit => {
-  const given = edit.witnesses
-  const witnesses: Witnesses = given?.processes.length
-    ? given
-    : { ...witnessesOf(snapshot), areAssumed: true }
+/** An edit that an older version has recorded gets the first processes that are known. It lasts until they have all ended. */
+const withWitnesses = (edit: MetadataEdit, snapshot: Snapshot, earlier: Snapshot): MetadataEdit => {
+  let { witnesses } = edit
+  if (!witnesses?.processes.length) witnesses = { ...witnessesOf(earlier), areAssumed: true }
+  if (witnesses.processes.length === 0) witnesses = { ...witnessesOf(snapshot), areAssumed: true }
   return { ...edit, witnesses: witnessesAt(witnesses, snapshot) }
 }
 

@@ -3,11 +3,12 @@
  * @packageDocumentation
  */
 
+import { errorKind, isDown } from '../error/silence.ts'
 import { derived } from '../facts/derived.ts'
 import type { ServerProcess, Witnesses } from '../facts/earlier-run-facts.ts'
 import { facts } from '../facts/facts.ts'
 import type { GenerationalNodeId } from '../model/index.ts'
-import { factOf, nodeKey, type Snapshot, valueOf } from '../snapshot/snapshot.ts'
+import { factOf, nodeKey, type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
 
 /** Ages are whole seconds, and a reply takes time. */
 const toleranceMs = 5_000
@@ -34,16 +35,23 @@ const whichHaveStarted = ({ processes, areAssumed }: Witnesses, snapshot: Snapsh
   const fates = processes.map((before): Fate => {
     const now = running.get(before.node)
     if (now !== undefined) return compareProcesses(before, now)
-    // A node that does not answer may only hang, and still have its memory.
-    return registered.includes(before.node) ? 'unclear' : 'ended'
+    if (!registered.includes(before.node)) return 'ended'
+    return mayHaveProcess(before.node, snapshot) ? 'unclear' : 'down'
   })
-  if (fates.every((fate) => fate === 'ended')) return 'all'
-  if (areAssumed === true || fates.includes('unclear')) return 'unclear'
+  if (fates.every((fate) => fate === 'ended' || fate === 'down')) return 'all'
+  if (areAssumed === true || fates.includes('unclear') || fates.includes('down')) return 'unclear'
   const hasNewcomer = running.size > processes.length
   return fates.includes('ended') || hasNewcomer ? 'some' : 'none'
 }
 
-type Fate = 'runs' | 'ended' | 'unclear'
+type Fate = 'runs' | 'ended' | 'down' | 'unclear'
+
+/** For a node that no admin node sees as alive. If it hangs, it still has its memory. */
+const mayHaveProcess = (node: string, snapshot: Snapshot): boolean => {
+  const ident = factOf(snapshot, facts.ident, node)
+  if (!isDown(ident) || valuesOf(snapshot, facts.clusterState).size === 0) return true
+  return ident.status === 'unavailable' && errorKind(ident.error) === 'hung'
+}
 
 /** The age comes from a monotonic clock. A start time also needs a wall clock, which can differ between runs, so it is tried with two. */
 const compareProcesses = (before: ServerProcess, now: ServerProcess): Fate => {

@@ -217,7 +217,7 @@ export interface PolicyConfig {
   readonly minCoverage?: number
   /** Maximum age of a saved snapshot or report. */
   readonly maxAge?: Duration
-  /** Whether a run of `serve` or with `--record` is inconclusive if it cannot read the history, or cannot be recorded. Default false. */
+  /** Whether a run of `serve` or with `--record` is inconclusive if it cannot read the history, or cannot be recorded. In `maintenance`, it also applies to the comparison before a restart. Default false. */
   readonly requireHistory?: boolean
 }
 

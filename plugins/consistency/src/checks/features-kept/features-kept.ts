@@ -1,11 +1,18 @@
 import { clusterSubject, defineCheck, facts, preflight } from '@restate-preflight/core'
 import { describeServers, nodesWithout, nodeTargets } from '../../older-servers.ts'
 import { isOtherCluster } from '../../other-cluster.ts'
-import { correctByHand } from '../../repairs.ts'
+import { keepRunning } from '../../repairs.ts'
+
+const id = 'consistency/features-kept'
+
+const afterAllRestarts = {
+  text: 'No running node has the features any more, so a restart changes nothing. To decide whether to keep it that way:',
+  command: preflight('explain', id),
+} as const
 
 /** Features are set when a cluster is provisioned. Servers older than 1.7 drop them when they write nodes_config. */
 export const featuresKept = defineCheck({
-  id: 'consistency/features-kept',
+  id,
   should: 'the cluster keeps its features, and no server can delete them',
   tags: ['metadata', 'versions', 'gate'],
   severity: 'critical',
@@ -13,23 +20,17 @@ export const featuresKept = defineCheck({
   absence: { spared: ['earlier'] },
   messages: {
     'features-lost': {
+      keepNodesRunning: true,
       summary: 'The cluster has lost the {lost|feature|features} {lost}',
       details:
         'nodes_config version {version} has these features: {after}. At {earlierAt}, it had {before}. Registered servers that drop features: {servers}.',
       impact:
         'Features are set when a cluster is provisioned, and decide, for example, how calls are spread over partitions. Nodes read them when they start, so nodes that start now work differently from the ones that run.',
       fix: [
+        keepRunning,
         {
-          text: 'Upgrade the servers that are older than 1.7, and do not restart any other server. To show the versions:',
-          tasks: ['stop'],
-          command: preflight('status', '-v'),
-          dangerous: true,
-        },
-        correctByHand('consistency/features-kept'),
-        {
-          text: 'Once the features are back, restart the nodes that have started since {earlierAt}, one at a time.',
-          tasks: ['restart'],
-          dangerous: true,
+          text: 'Put the features back. For the command, and what to do about the nodes that have started since {earlierAt}:',
+          command: preflight('explain', id),
         },
       ],
     },
@@ -74,7 +75,10 @@ export const featuresKept = defineCheck({
       const lost = before.filter((feature) => !features.includes(feature))
       if (lost.length > 0) {
         const compared = { ...data, lost, before, earlierAt: earlier.takenAt }
-        return report('features-lost', compared, { targets, magnitude: lost.length })
+        const details = { targets, magnitude: lost.length }
+        if (earlier.metadata?.featureSighting?.witnesses.started !== 'all')
+          return report('features-lost', compared, details)
+        return report('features-lost', compared, { ...details, allowsRestarts: true, fix: afterAllRestarts })
       }
     }
     if (features.length > 0 && older.length > 0) {

@@ -10,7 +10,7 @@ import {
 import { isCachedKey } from '@restate-preflight/core/helpers'
 import { causesOfDifference } from '../../split-clusters.ts'
 import { undecoded } from '../../undecoded.ts'
-import { correctByHand } from '../../repairs.ts'
+import { correctByHand, keepRunning } from '../../repairs.ts'
 
 /** The metadata that nodes return from their caches, with the name of the fact. */
 const caches = [
@@ -37,11 +37,13 @@ export const sameVersionSameBody = defineCheck({
   absence: { spared: ['stored'], handled: ['nodesConfiguration', 'partitionTable', 'logs', 'fingerprints'] },
   messages: {
     'bodies-differ': {
+      keepNodesRunning: true,
       summary: '{key} {key|has|have} different contents under the same version',
       details: 'Version {version} of {key}: {holders}.',
       impact:
         'The nodes work with different metadata, and do not notice it because they compare only versions. A node that restarts loads the stored content, and can lose state.',
       fix: [
+        keepRunning,
         'Check whether nodes of two clusters are mixed (provisioning/one-cluster), or whether the metadata store was edited by hand.',
         {
           text: 'Compare the content in the caches of the nodes. For <NODE>, use the ID of each node:',
