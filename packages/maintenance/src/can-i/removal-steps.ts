@@ -1,5 +1,6 @@
 import {
   type ActionDraft,
+  agree,
   type ClusterParts,
   nodeKey,
   preflight,
@@ -13,7 +14,12 @@ import {
   keepSafeSteps,
   listNodes,
 } from '@restate-preflight/core/host'
-import { formatReplication, freezeReason, type RegisteredNode } from '@restate-preflight/core/model'
+import {
+  formatReplication,
+  freezeReason,
+  type RegisteredNode,
+  type Segment,
+} from '@restate-preflight/core/model'
 import { hasRecords } from './remains.ts'
 import type { Modelled } from './situation.ts'
 
@@ -69,9 +75,8 @@ const takeSnapshots: ActionDraft = {
  */
 const listStepsToTrim = ({ parts, snapshot }: Modelled): readonly ActionDraft[] => {
   const down = findDownNodes(snapshot)
-  const view = { nodesConfiguration: parts.configuration, ready: { has: (id: number) => !down.has(id) } }
   const blocked = parts.logs.logs.filter(({ chain }) =>
-    chain.some(({ loglet }) => loglet.kind === 'replicated' && !writeQuorum({ ...loglet, ...view }).reached),
+    chain.some((one) => lacksWriteQuorum(one, parts, down)),
   )
   const trim = (hint: string): ActionDraft => ({
     text: `Create snapshots of all partitions, and delete the older records. ${hint}`,
@@ -97,7 +102,8 @@ const listStepsToTrim = ({ parts, snapshot }: Modelled): readonly ActionDraft[] 
 }
 
 /** The steps after which no quorum counts on the nodes. They need no snapshots. */
-export const listStepsToHandOver = ({ parts, snapshot, question }: Modelled): readonly ActionDraft[] => {
+export const listStepsToHandOver = (situation: Modelled): readonly ActionDraft[] => {
+  const { parts, snapshot, question } = situation
   const { active, writable, written, voting } = findHoldings(parts, question.nodes)
   const steps: ActionDraft[] = []
   if (active.length > 0)
@@ -126,7 +132,7 @@ export const listStepsToHandOver = ({ parts, snapshot, question }: Modelled): re
   // Restate does not do this on its own if the new segment would have fewer log servers.
   if (written.length > 0)
     steps.push({
-      text: 'Create new log segments, because some logs otherwise keep their log servers:',
+      text: `Create new log segments, because some logs otherwise keep their log servers${warnOfUnknownTail(situation)}:`,
       command: restatectl(
         'logs',
         'reconfigure',
@@ -148,6 +154,20 @@ export const listStepsToHandOver = ({ parts, snapshot, question }: Modelled): re
     ...first,
     text: `${needed} must be running during all of the next steps. ${first.text}`,
   })
+}
+
+/** To seal a segment, Restate copies its last records to a write quorum. Without one, that fails if any record was under way. */
+const warnOfUnknownTail = ({ parts, snapshot }: Modelled): string => {
+  const down = findDownNodes(snapshot)
+  const lasts = parts.logs.logs.flatMap(({ chain }) => chain.at(-1) ?? [])
+  if (down.size === 0 || !lasts.some((segment) => lacksWriteQuorum(segment, parts, down))) return ''
+  const names = listNodes(down, parts.nameOf)
+  return `. If this fails with "cannot find the tail of the loglet", the last records of that log cannot get all their copies without ${names}. Repeating the command does not help: bring ${agree(down.size, 'that node', 'those nodes')} back with ${agree(down.size, 'its', 'their')} data, and ask again`
+}
+
+const lacksWriteQuorum = ({ loglet }: Segment, parts: ClusterParts, down: ReadonlySet<number>): boolean => {
+  const view = { nodesConfiguration: parts.configuration, ready: { has: (id: number) => !down.has(id) } }
+  return loglet.kind === 'replicated' && !writeQuorum({ ...loglet, ...view }).reached
 }
 
 /** Without a schedule, a leader only looks into the repository when it takes a snapshot. Until then, one that is ahead of its log is hidden. */
