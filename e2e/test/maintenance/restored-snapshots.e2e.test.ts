@@ -1,11 +1,18 @@
-import type { LocalCluster } from '@restate-preflight/local-cluster'
+import { type LocalCluster, serveRestarts } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
 import { describe, expect, it } from 'vitest'
 import { followAdvice } from '../../src/advice.ts'
 import { eventually } from '../../src/eventually.ts'
 import { operatorOf } from '../../src/operator.ts'
-import { check, findingOf, preflight, stepsText } from '../../src/preflight.ts'
-import { askToRemove, followSteps, loseNodes, removeNodes, startWithCounters } from './removal.ts'
+import { check, findingOf, fixture, preflight, stepsText } from '../../src/preflight.ts'
+import {
+  type Answer,
+  askToRemove,
+  followSteps,
+  loseNodes,
+  removeNodes,
+  startWithCounters,
+} from './removal.ts'
 
 /** The bucket keeps snapshots with counts that the restore has undone. */
 const startRestored = async () => {
@@ -75,6 +82,28 @@ describe('after a restore that has kept the prefix of the snapshots, all calls a
     await endFreeze(cluster)
     // The question goes to the node that leaves.
     await removeNodes(cluster, 'n1')
+    await witness.expectCallsAcrossRestart()
+  })
+
+  it('a plan, which waits for the freeze while the snapshots are ahead of the logs', async () => {
+    const { cluster, witness } = await startRestored()
+    const { ctl } = operatorOf(() => cluster)
+    // Without a schedule, a leader only looks into the repository when it takes a snapshot.
+    await ctl('snapshots', 'create')
+    const findAhead = `select distinct partition_id from partition_state where archived_log_lsn > applied_log_lsn`
+    await expect.poll(() => cluster.sql(findAhead), eventually).toHaveLength(4)
+    await using restarts = await serveRestarts(cluster)
+    const { exitCode, stdout } = await preflight([
+      ...['plan', 'rolling-restart', '-s', cluster.addresses.join(), '-o', 'json', '--wait', '5s'],
+      ...['--run', restarts.command, '--state', fixture('restored-plan.json')],
+    ])
+    expect(exitCode, stdout).toBe(4)
+    const { done, nextSteps } = JSON.parse(stdout) as Answer & { done: string[] }
+    expect(done).toEqual([])
+    await followSteps({ nextSteps })
+    await restartWithEmptyPrefix(cluster)
+    await ctl('snapshots', 'create')
+    await endFreeze(cluster)
     await witness.expectCallsAcrossRestart()
   })
 

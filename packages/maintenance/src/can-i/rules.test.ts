@@ -256,6 +256,7 @@ const table: readonly Row[] = [
       },
     },
   ],
+  ['snapshots-ahead', 'not-now', withReplicas(1, () => ({ archivedLsn: '9000' })), stop(2)],
   ['snapshots-missing', 'no', withDestination(null, clusterBuilder({ nodes: 4 })), remove(4)],
   ['node-still-used', 'no', clusterBuilder({ nodes: 4 }), remove(4)],
   ['replicas-unread', 'unknown', withSpare().lose(facts.epoch, '1'), remove(4)],
@@ -335,6 +336,16 @@ it('says so if an external store has accepted a write', () => {
   expect(answerFor(writing(10, 7), stop(1), after(writing(9, 6))).notes).toContain(
     'The metadata is stored outside of the cluster, and the store has just accepted a write.',
   )
+})
+
+it('reads again before it believes that a snapshot is ahead of its log', () => {
+  const ahead = () => withReplicas(1, () => ({ archivedLsn: '9000' }))
+  expect(answerFor(ahead(), stop(2), after(clusterBuilder())).recheckMs).toBeDefined()
+  expect(answerFor(ahead(), stop(2), after(ahead()))).toMatchObject({
+    answer: 'not-now',
+    recheckMs: undefined,
+  })
+  expect(answerFor(ahead().lose(facts.logletTails), stop(2)).answer).toBe('yes')
 })
 
 it('has a row for each rule, in their order', () => {

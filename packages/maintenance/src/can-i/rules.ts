@@ -10,6 +10,7 @@ import { type Judged, noDetails, stepToAccept } from './question.ts'
 import { largestOutOfReach, nodeHidden, nodeOutOfReach } from './reach.ts'
 import * as removal from './removal.ts'
 import type { Modelled, NodeSituation } from './situation.ts'
+import { judgeSnapshotsAhead } from './snapshots-ahead.ts'
 import * as steadiness from './steadiness.ts'
 import * as stopping from './stopping.ts'
 import { migrationTooLong } from '../upgrade/migration.ts'
@@ -154,6 +155,7 @@ export const rules: readonly NodeRule<NodeSituation>[] = [
     ]),
     // Before the steps of a removal, which would begin what the check forbids.
     { name: 'custom-check', judge: customCheckRefuses },
+    { name: 'snapshots-ahead', judge: judgeSnapshotsAhead },
     { name: 'snapshots-missing', judge: removal.snapshotsMissing },
     { name: 'node-still-used', judge: removal.nodeStillUsed },
     { name: 'replicas-unread', judge: removal.replicasUnread },

@@ -1,0 +1,49 @@
+import { agree, counted, facts, preflight, restatectl, valueOf } from '@restate-preflight/core'
+import { findAllSnapshotsAhead, findDownNodes, isActiveWorker, toAction } from '@restate-preflight/core/host'
+import { freezeReason } from '@restate-preflight/core/model'
+import { type Judged, noDetails } from './question.ts'
+import type { Modelled } from './situation.ts'
+import { viewPauseMs } from './steadiness.ts'
+
+/** Restate replaces the replicas of a node that is away, and a new replica breaks if it starts from a snapshot that is ahead of its log. */
+export const judgeSnapshotsAhead = (situation: Modelled): Judged | null => {
+  const { snapshot, earlier, parts, question, areDown } = situation
+  // Without the log servers, each new snapshot of a busy partition seems to be ahead.
+  if (question.step === 'remove' || areDown || valueOf(snapshot, facts.logletTails) === undefined) return null
+  const moving = [...findAllSnapshotsAhead(snapshot)].filter((partition) => wouldMove(partition, situation))
+  if (moving.length === 0) return null
+  const previous = earlier?.at(-1)
+  const isConfirmed =
+    earlier === null ||
+    (previous !== undefined && !findAllSnapshotsAhead(previous.snapshot).isDisjointFrom(new Set(moving)))
+  const all = `0-${Math.max(...parts.table.partitions.map(({ id }) => id))}`
+  return {
+    ...noDetails,
+    answer: 'not-now',
+    because: `${counted(moving.length, 'partition')} would get a new replica that breaks, because ${agree(moving.length, 'its latest snapshot is', 'their latest snapshots are')} ahead of the log`,
+    nextSteps: [
+      toAction({
+        text: 'Freeze the placement, and then ask again:',
+        command: restatectl('partitions', 'placement', 'freeze', '--reason', 'restore', all),
+      }),
+      toAction({
+        text: 'Move the snapshots to an empty prefix during the restarts. For all steps, see `ahead-of-log` in:',
+        command: preflight('explain', 'health/snapshots-taken'),
+      }),
+    ],
+    consequences: ['snapshots-ahead'],
+    recheckMs: isConfirmed ? undefined : viewPauseMs,
+  }
+}
+
+/** Whether a partition would lose a replica, and a worker without one is there to replace it. */
+const wouldMove = (partition: number, { parts, snapshot, question }: Modelled): boolean => {
+  const epoch = parts.epochs.get(String(partition))
+  if (epoch == null || freezeReason(epoch.placementPolicy) !== null) return false
+  const { replicaSet } = epoch.current
+  const away = question.nodes.union(findDownNodes(snapshot))
+  const hasSpare = parts.configuration.nodes.some(
+    (node) => isActiveWorker(node) && !away.has(node.id) && !replicaSet.includes(node.id),
+  )
+  return hasSpare && replicaSet.some((id) => question.nodes.has(id))
+}
