@@ -98,8 +98,8 @@ const base = defineConfig({
     setupFiles: ['seed-properties', 'keep-evidence'].map((name) =>
       join(import.meta.dirname, `tools/${name}.ts`),
     ),
-    // The environments of Restate's CLI on this machine must not select a cluster or a token.
-    env: { RESTATE_CLI_CONFIG_HOME: '/dev/null' },
+    // The environments of Restate's CLI on this machine must not select a cluster or a token, and its history must not be compared.
+    env: { RESTATE_CLI_CONFIG_HOME: '/dev/null', XDG_STATE_HOME: '/dev/null' },
     // Most of our code consists of pure functions, and loading it again for each file would take most of the time.
     isolate: false,
     // Other tests use the processor at the same time.

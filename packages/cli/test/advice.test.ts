@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import type { Message } from '@restate-preflight/core'
-import { meaningOf, parseRecording, textsIn, toAction } from '@restate-preflight/core/host'
+import { meaningOf, parseRecording, toAction } from '@restate-preflight/core/host'
 import { planChecks, recordedSource, type Report, runChecks } from '@restate-preflight/engine'
 import { describe, expect, it } from 'vitest'
 import { builtinPlugins } from '../src/plugins/builtin-plugins.ts'
@@ -83,20 +83,6 @@ describe('the texts of checks', async () => {
     )
     expect(bare).toEqual([])
     expect(texts.length).toBeGreaterThan(200)
-  })
-
-  it('are the reason for `can-i` to say no if they advise against restarts', () => {
-    const messages = plugins.flatMap(({ checks }) =>
-      checks.flatMap(({ id, messages }) =>
-        Object.entries<Message>(messages).map(([name, message]) => ({ name: `${id} ${name}`, message })),
-      ),
-    )
-    const advising = messages.filter(({ message }) =>
-      textsIn(message).some((text) => text.startsWith('Do not restart any node')),
-    )
-    const guarding = messages.filter(({ message }) => message.keepNodesRunning)
-    expect(advising.map(({ name }) => name)).toEqual(guarding.map(({ name }) => name))
-    expect(guarding.length).toBeGreaterThan(5)
   })
 
   it.each([

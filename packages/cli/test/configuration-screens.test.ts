@@ -26,7 +26,8 @@ it('shows the screens of the guide', async () => {
     (thrown: unknown) => thrown,
   )
   const screens = Object.entries({
-    check: pretty(report, { width: 80 }),
+    // A reader of the guide has the configuration in the working directory.
+    check: pretty(report, { width: 80 }).replace(/ \\\n +--config \S+/, ''),
     'config validate': describeError(error, [], { isTerminal: true, width: 80, color: false }),
   }).map(([name, text]) => `${`── ${name} `.padEnd(80, '─')}\n${text}`)
   expect(exitCode).toBe(1)

@@ -38,6 +38,8 @@ it.each(scenarios)(
         const [first, question, node = '', ...flags] = typeof command === 'object' ? command.args : []
         // A question with flags waits, or accepts a pause.
         if (index > 0 || stopped.length > 0 || first !== 'can-i' || flags.length > 0) continue
+        // The restart that follows is asked about for each node that it names.
+        if (node === '<NODE>') continue
         const next = `${question} ${cluster.nodes.find((one) => one.name === node)?.id ?? node}`
         if (path.includes(next)) mistakes.push(`a circle: ${[...path, next].join(' → ')}`)
         else await follow((await ask(recording, question as Step, node)).nextSteps, [...path, next])

@@ -48,12 +48,10 @@ it('does not ask to start servers, but shows why Kubernetes has not', async () =
         "If n2 (N2) and n3 (N3) do not start or are permanently gone, see how to repair or remove them: \`restate-preflight explain health/node-alive\`",
       ],
       "health/partition-led": [
-        "This run has left out checks that can forbid restarts. Before you restart a node, run all checks: \`restate-preflight check\`",
         "Read why restate-1 ended: \`kubectl logs restate-1 --previous --tail 50\`",
         "Check the replicas and the events of the StatefulSet of restate-2: \`kubectl describe statefulset restate\`",
       ],
       "state": [
-        "This run has left out checks that can forbid restarts. Before you restart a node, run all checks: \`restate-preflight check\`",
         "Read why restate-1 ended: \`kubectl logs restate-1 --previous --tail 50\`",
         "Check the replicas and the events of the StatefulSet of restate-2: \`kubectl describe statefulset restate\`",
       ],
@@ -65,16 +63,16 @@ it('restarts the pod of a node that hangs', async () => {
   expect(await adviceFor(clusterBuilder().down('N3', 'RP3001'), {}, {}, {})).toMatchInlineSnapshot(`
     {
       "health/node-alive": [
-        "This run has left out checks that can forbid restarts. Before you restart a node, run all checks: \`restate-preflight check\`",
         "Check whether the process is suspended, swapping, or out of disk space or CPU time. A restart can hide the cause. To see the volumes, limits and events of the pod: \`kubectl describe pod restate-2\`",
+        "Before you restart n3 (N3), ask whether that is safe: \`restate-preflight can-i restart N3\`",
         "Then restart restate-server on n3 (N3). If it does not stop within a minute, kill it with SIGKILL. To restart the pod: \`kubectl delete pod restate-2\`",
       ],
       "health/partition-led": [
-        "This run has left out checks that can forbid restarts. Before you restart a node, run all checks: \`restate-preflight check\`",
+        "Before you restart n3 (N3), ask whether that is safe: \`restate-preflight can-i restart N3\`",
         "Restart restate-server on n3 (N3). To restart the pod: \`kubectl delete pod restate-2\`",
       ],
       "state": [
-        "This run has left out checks that can forbid restarts. Before you restart a node, run all checks: \`restate-preflight check\`",
+        "Before you restart n3 (N3), ask whether that is safe: \`restate-preflight can-i restart N3\`",
         "n3 (N3) at http://127.0.0.1:5003: check whether its process is suspended, swapping or out of disk space. Restart it if it does not recover. To see the volumes, limits and events of the pod: \`kubectl describe pod restate-2\`",
         "To restart the pod: \`kubectl delete pod restate-2\`",
       ],
@@ -86,18 +84,15 @@ it('reads the log of a pod that runs without answering, and can restart it', asy
   expect(await adviceFor(clusterBuilder().down('N3'), {}, {}, {})).toMatchInlineSnapshot(`
     {
       "health/node-alive": [
-        "This run has left out checks that can forbid restarts. Before you restart a node, run all checks: \`restate-preflight check\`",
         "Read the log of restate-2: \`kubectl logs restate-2 --tail 50\`",
         "If it runs but does not answer on its own host either, restart it. To restart the pod: \`kubectl delete pod restate-2\`",
         "If it answers there, check whether this machine can reach http://127.0.0.1:5003.",
         "If n3 (N3) does not start or is permanently gone, see how to repair or remove it: \`restate-preflight explain health/node-alive\`",
       ],
       "health/partition-led": [
-        "This run has left out checks that can forbid restarts. Before you restart a node, run all checks: \`restate-preflight check\`",
         "Restart restate-server on n3 (N3). To restart the pod: \`kubectl delete pod restate-2\`",
       ],
       "state": [
-        "This run has left out checks that can forbid restarts. Before you restart a node, run all checks: \`restate-preflight check\`",
         "n3 (N3) at http://127.0.0.1:5003: start the node, restart it if it hangs, or restore its network connection. If it is permanently gone, remove it from the cluster. To read the log: \`kubectl logs restate-2\`",
         "To restart the pod: \`kubectl delete pod restate-2\`",
       ],

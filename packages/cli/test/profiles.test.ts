@@ -55,7 +55,7 @@ it('the default profile needs fewer than 15 RPCs per node on the fabric port', a
   expect(rpcs).toBeLessThan(15 * typicalSize.nodes)
 })
 
-it('can-i includes checks that read expensive facts, but no built-in check makes it read them', async () => {
+it('can-i includes checks that read expensive facts, and reads only the caches of the nodes for them', async () => {
   const config = await loadConfig({ cwd: import.meta.dirname, env: {} })
   const { plan } = await prepareForRestart(config, resolveSettings({ flags: {}, env: {}, config }))
   const checks = plan.planned.map(({ check }) => check)
@@ -65,7 +65,11 @@ it('can-i includes checks that read expensive facts, but no built-in check makes
     Object.values<Message>(messages).some(({ keepNodesRunning }) => keepNodesRunning),
   )
   expect(guards.length).toBeGreaterThan(5)
-  expect(costlyIn(guards)).toEqual([])
+  expect(costlyIn(guards)).toEqual([
+    facts.cachedNodesConfiguration,
+    facts.cachedPartitionTable,
+    facts.cachedLogs,
+  ])
 })
 
 const pace = 'health/metadata-reads-are-quick'

@@ -92,12 +92,13 @@ const print = async (fix: readonly ActionText[], cluster: ClusterBuilder) => {
   return findings.flatMap(({ actions }) => actions)
 }
 
-const ask = async (cluster: ClusterBuilder, line: string) => {
+const ask = async (cluster: ClusterBuilder, line: string, downtimeMs?: number) => {
   const [step, ...names] = line.split(' ')
   return canI({
     source: recordedSource(cluster.build()),
     checks: [],
     step: step as 'remove',
+    downtimeMs,
     nodes: { names },
     tool: { name: 'test', version: '0' },
     clock: systemClock,
@@ -271,15 +272,70 @@ it('sends the commands of a removal to a node that stays', async () => {
 })
 
 it.each([
+  [{}, true],
   [{ select: ['health'] }, true],
-  [{ skip: ['consistency/names-lead-to-nodes'] }, true],
-  [{ skip: ['health/clocks-agree'] }, false],
-  [{}, false],
-])('with %j, the advice to restart a node begins with a full check: %s', async (selection, isExpected) => {
+  [{ gate: 'maintenance', skip: ['consistency/names-lead-to-nodes'] }, true],
+  [{ gate: 'maintenance', skip: ['health/clocks-agree'] }, false],
+  [{ gate: 'maintenance', select: ['health'] }, false],
+] as const)('with %j, the advice to restart a node begins with can-i: %s', async (selection, isExpected) => {
   const { findings, cluster, errors } = await judge(clusterBuilder().down('N3', 'RP3001').build(), selection)
-  const hung = findings.find(({ message }) => message === 'hung')
-  for (const steps of [hung?.actions, cluster.lifecycle.nextSteps, errors[0]?.actions])
-    expect(steps?.[0]?.command === 'restate-preflight check').toBe(isExpected)
+  const hung = findings.find(({ message }) => message === 'hung')?.actions ?? []
+  const restart = hung.findIndex(({ text }) => text.startsWith('Then restart'))
+  for (const step of [hung[restart - 1], cluster.lifecycle.nextSteps[0], errors[0]?.actions?.[0]])
+    expect(step?.command === 'restate-preflight can-i restart N3').toBe(isExpected)
+})
+
+it('asks nothing before the start of a node that is gone, or of one that the metadata store needs', async () => {
+  const unreadable = clusterBuilder()
+    .down('N2', 'RP3001')
+    .down('N3', 'RP3001')
+    .lose(facts.linearizableRead, 'N1', 'RP4003')
+  for (const cluster of [clusterBuilder().down('N3'), unreadable]) {
+    const { findings, ...report } = await judge(cluster.build(), { select: ['health/node-alive'] })
+    expect(findings).not.toEqual([])
+    expect(JSON.stringify([findings, report])).not.toContain('can-i restart')
+  }
+})
+
+it('says what it means if a log cannot be sealed without the node that is gone', async () => {
+  const explain = async (copies: number) => {
+    const cluster = withCopiesInSegments(withCopies(clusterBuilder(), 2), copies).down('N3')
+    const { nextSteps } = (await ask(cluster, 'remove n3')).report
+    return nextSteps.find(({ command }) => command?.includes('logs reconfigure'))?.text
+  }
+  expect(await explain(3)).toMatch(
+    /"cannot find the tail of the loglet", .* without n3 \(N3\)\. .* bring that node back/,
+  )
+  expect(await explain(2)).toMatch(/keep their log servers:$/)
+})
+
+describe('while snapshots are ahead of their logs', () => {
+  const freeze = (cluster: ClusterBuilder) =>
+    [0, 1, 2, 3].reduce(
+      (own, id) =>
+        own.change(
+          facts.epoch,
+          (epoch) => epoch && { ...epoch, placementPolicy: { freeze: { reason: 'restore' } } },
+          String(id),
+        ),
+      cluster,
+    )
+
+  it('no node may stop until the placement is frozen', async () => {
+    const { report } = await ask(withSnapshotsAhead(clusterBuilder()), 'restart n2')
+    expect(report).toMatchObject({ rule: 'snapshots-ahead', exitCode: 4 })
+    expect(report.nextSteps[0]?.command).toBe('restatectl partitions placement freeze --reason restore 0-3')
+    expect((await ask(freeze(withSnapshotsAhead(clusterBuilder())), 'restart n2')).report.answer).toBe('yes')
+  })
+
+  it.each([
+    ['the only node', clusterBuilder({ nodes: 1 }), 'restart n1'],
+    ['all workers together', clusterBuilder(), 'restart n1 n2 n3'],
+    ['a node that is down already', clusterBuilder().down('N3'), 'restart n3'],
+  ])('%s can restart, because that moves no replica', async (_, cluster, line) => {
+    const { report } = await ask(withSnapshotsAhead(cluster), line, 120_000)
+    expect(report.answer, report.because).toBe('yes')
+  })
 })
 
 it('does not take a node without the worker role for one that is being removed', async () => {

@@ -112,3 +112,10 @@ export type { MetadataEvent } from './report/history-report.ts'
 export type { MetadataStoreReport } from './report/overview/index.ts'
 export { matchesSelector } from './select/plan.ts'
 export { refusesFrom } from './report/steps/step-checks.ts'
+export {
+  attachBanHistory,
+  type BanHistory,
+  describeComparison,
+  type HistoryComparison,
+} from './judge/ban-history.ts'
+export { canForbidRestarts } from './select/plan.ts'

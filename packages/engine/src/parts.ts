@@ -8,6 +8,7 @@ export { type Decide, type Done, done, type Moment, type Next, type NextRead } f
 export { drive, type DriveInput } from './drive/drive.ts'
 export { repeatUntil } from './drive/repeat-until.ts'
 export type { ReadRequest, TimedRead, Timeline } from './drive/timeline.ts'
+export { findBanHistory } from './judge/ban-history.ts'
 export { againIfInDoubt } from './judge/doubt.ts'
 export { withoutExplained } from './judge/explained.ts'
 export { draftsIn, type JudgedPlan, judgeSnapshot } from './judge/judge.ts'

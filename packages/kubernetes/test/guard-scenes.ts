@@ -33,6 +33,8 @@ export interface Scene extends Partial<Objects> {
   readonly change?: Change
   readonly checks?: Guard['checks']
   readonly restate?: ClusterBuilder
+  /** In place of `restate`. */
+  readonly source?: Awaited<ReturnType<Guard['openCluster']>>
   readonly approvals?: readonly PodEntry[]
   readonly settings?: Partial<GuardSettings>
   /** What the node of the pod replies when it is asked alone. The last reply repeats. */
@@ -47,7 +49,7 @@ export const guardIn = ({ restate = cluster(), ...scene }: Scene): Omit<Guard, '
   const source = { live: true, collect: async () => restate.build(), [Symbol.asyncDispose]: async () => {} }
   return {
     settings: { ...settings, ...scene.settings },
-    openCluster: async () => source,
+    openCluster: async () => scene.source ?? source,
     askNode: async () => (replies.length > 1 ? replies.shift() : replies[0]) ?? { hasJoined: true },
     checks: scene.checks ?? [],
     tool: { name: 'restate-preflight', version: '0.0.0' },

@@ -49,7 +49,7 @@ export interface CheckClusterInput extends Pick<
 /** Checks a cluster and records the run. The report of a recorded run has the history of its findings. */
 export const checkCluster = async (input: CheckClusterInput): Promise<RunResult> => {
   const { settings, prepared, waivers, tool, earlier, progress, shouldRecord = () => true } = input
-  await using opened = await input.open()
+  await using opened = await openForRun(input)
   await using recorder = input.openRecorder?.()
   await using reached =
     recorder &&
@@ -93,6 +93,23 @@ export const checkCluster = async (input: CheckClusterInput): Promise<RunResult>
   const recordError = recorder.error()
   if (recordError !== null) report = withUnrecordedRun(report, recordError, policy)
   return { report, recording }
+}
+
+/** A recorded run is compared anyway. */
+const openForRun = async ({
+  open,
+  openRecorder,
+  settings,
+  prepared,
+}: CheckClusterInput): Promise<OpenSource> => {
+  if (settings.gate !== 'maintenance' || openRecorder !== undefined) return open()
+  const { compareForBans } = await import('../history/compare-for-bans.ts')
+  const { planned, unplannedGuards = [] } = prepared.plan
+  return compareForBans(await open(), {
+    settings,
+    config: prepared.config,
+    checks: [...planned, ...unplannedGuards],
+  })
 }
 
 /** A cluster that does not answer may only not have been recognized in the history. */

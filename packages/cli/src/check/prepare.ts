@@ -1,5 +1,11 @@
-import { type Config, type FactDefinition, type Plugin, PreflightError } from '@restate-preflight/core'
-import { collectorsOf, shellWord } from '@restate-preflight/core/host'
+import {
+  type Check,
+  type Config,
+  type FactDefinition,
+  type Plugin,
+  PreflightError,
+} from '@restate-preflight/core'
+import { collectorsOf, isCustomCheck, neededFacts, shellWord } from '@restate-preflight/core/host'
 import {
   type Plan,
   planChecks,
@@ -98,12 +104,21 @@ export const prepare = async (
  * nodes.
  * @throws PreflightError RP1002 to RP1004, RP1101 to RP1108.
  */
-export const prepareForRestart = (loaded: LoadedConfig, settings: Settings): Promise<Prepared> =>
-  prepare(
+export const prepareForRestart = async (loaded: LoadedConfig, settings: Settings): Promise<Prepared> => {
+  const prepared = await prepare(
     loaded,
     { ...settings, select: [], skip: [], advisory: ['services'], counted: [], costly: true },
     { forStep: true },
   )
+  // Most saved snapshots lack the expensive facts, and still get an answer.
+  const planned = prepared.plan.planned.map((one) =>
+    isCostlyBuiltin(one.check) ? { ...one, required: false } : one,
+  )
+  return { ...prepared, plan: { ...prepared.plan, planned } }
+}
+
+const isCostlyBuiltin = (check: Check): boolean =>
+  !isCustomCheck(check.id) && neededFacts([check]).some(({ costly }) => costly === true)
 
 /**
  * The same for `gate`. With `enforceCustomChecks`, `pre-deploy` also asks the checks with `facts.step`, whatever is selected.

@@ -1,18 +1,19 @@
 import { parseArgs, type ParseArgsOptionDescriptor } from 'node:util'
 import { type SettingFlags, type SettingRow, settingRows, type Settings } from '@restate-preflight/config'
-import { withoutCredentials } from '@restate-preflight/core/host'
-import { acceptanceFlags, configFlags, connectionFlags } from './flags.ts'
+import { looksLikeDatabase, withoutCredentials } from '@restate-preflight/core/host'
+import { acceptanceFlags, configFlags, connectionFlags, recordFlags } from './flags.ts'
 
 /** The flags with which a user selects a cluster. */
 export type ClusterFlags = SettingFlags<{ readonly repeatInAdvice: string }> & {
   readonly config?: string | undefined
   readonly environment?: string | undefined
   readonly waivers?: string | undefined
+  readonly history?: string | undefined
 }
 
 type FlagName = keyof ClusterFlags
 
-const definitions = { ...configFlags, ...connectionFlags, ...acceptanceFlags }
+const definitions = { ...configFlags, ...connectionFlags, ...acceptanceFlags, ...recordFlags }
 
 const repeatedFor = (source: SettingRow['repeatInAdvice']): readonly FlagName[] =>
   settingRows.flatMap(([, { flag, repeatInAdvice }]) => (repeatInAdvice === source ? (flag as FlagName) : []))
@@ -21,11 +22,15 @@ const tlsFlags = ['tls-ca', 'tls-cert', 'tls-key'] as const
 const ofRecords = ['config', ...repeatedFor('history')] as const
 const ofNodes = [...ofRecords, ...repeatedFor('nodes'), ...tlsFlags] as const
 const ofClusters = [...ofNodes, ...repeatedFor('admin'), 'environment'] as const
+const ofRestarts = [...ofClusters, 'history'] as const
 
 /** The flags of the commands that reports and errors mention, by their first two words or their first one. Other commands need none. */
 const flagsOfCommands: ReadonlyMap<string, readonly FlagName[]> = new Map<string, readonly FlagName[]>([
-  ...['can-i', 'capture', 'check', 'gate', 'plan', 'status', 'verify', 'wait'].map(
+  ...['can-i', 'capture', 'check', 'gate', 'status', 'verify', 'wait'].map(
     (name) => [name, ofClusters] as const,
+  ),
+  ...['can-i restart', 'can-i stop', 'can-i upgrade', 'can-i remove', 'check maintenance', 'plan'].map(
+    (name) => [name, ofRestarts] as const,
   ),
   ['calls', ofClusters],
   ['replay', ofClusters],
@@ -78,8 +83,11 @@ const missingFlag = (
   if (value === undefined || value === false || String(value) === '' || args.includes(flag)) return []
   return value === true
     ? [flag]
-    : [flag, name === 'admin-url' || name === 'proxy' ? withoutCredentials(String(value)) : String(value)]
+    : [flag, mayHaveCredentials(name, String(value)) ? withoutCredentials(String(value)) : String(value)]
 }
+
+const mayHaveCredentials = (name: FlagName, value: string): boolean =>
+  name === 'admin-url' || name === 'proxy' || (name === 'history' && looksLikeDatabase(value))
 
 /** The flags in the arguments of a command that has failed. Those without a value are left out. */
 export const clusterFlagsIn = (argv: readonly string[]): ClusterFlags => {

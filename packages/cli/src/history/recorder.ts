@@ -153,7 +153,8 @@ export const recorderIn = (
   }
 }
 
-const clusterOf = (
+/** The recorded cluster that a snapshot belongs to. `name` is from the configuration. */
+export const clusterOf = (
   history: History,
   name: string | null,
   snapshot: Snapshot,

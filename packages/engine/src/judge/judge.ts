@@ -9,6 +9,7 @@ import {
 import { evaluateCheck, type Judgement, messageOf } from '@restate-preflight/core/host'
 import { outsideFor } from './applies.ts'
 import { withDoubt } from './doubt.ts'
+import { judgeWithBans } from './judge-for-bans.ts'
 import type { PlannedCheck } from '../select/plan.ts'
 import { TimeLimitReached, withTimeLimit } from './time-limit.ts'
 
@@ -49,7 +50,10 @@ export const judgeSnapshot = (
     const started = performance.now()
     const { check, options, onRead } = planned
     const outside = outsideFor(check, snapshot)
-    const judgements = withDoubt(planned, evaluate(check, { snapshot, lifecycle, options, outside, onRead }))
+    const results = judgeWithBans(planned, snapshot, (seen) =>
+      evaluate(check, { snapshot: seen, lifecycle, options, outside, onRead }),
+    )
+    const judgements = withDoubt(planned, results)
     planned.onJudged?.(judgements)
     return { planned, judgements, durationMs: Math.round((performance.now() - started) * 10) / 10 }
   }

@@ -26,11 +26,13 @@ import {
   whyTooOld,
   worstSeverity,
 } from '@restate-preflight/core/host'
+import { findBanHistory } from '../judge/ban-history.ts'
 import { firstReasons } from './first-names.ts'
 import { gradeMarkOf } from './grade.ts'
 import type { GatePolicy } from './verdict.ts'
 import type { WaiverSet } from '../waive/waiver.ts'
 import { holdingIn, waiversInUse } from '../waive/waivers-in-use.ts'
+import { askBeforeRestart, canFindBans, listNodesToRestart } from './ask-before-restart.ts'
 import { evidenceFor, findEvidence } from './evidence.ts'
 import { explanations } from './explanations.ts'
 import { compareFindings, findingsOf } from './findings.ts'
@@ -58,7 +60,7 @@ import {
 } from './report.ts'
 import { withClues } from './unusual/with-clues.ts'
 import { withGrades } from './plugin-grades.ts'
-import { askForFullCheck, insteadOfRestart, type RestartBan, withRestartWarning } from './restart-ban.ts'
+import { insteadOfRestart, type RestartBan, withRestartWarning } from './restart-ban.ts'
 import { withPods } from './pods.ts'
 
 /** The input of a report. */
@@ -84,6 +86,8 @@ export interface ReportInput {
   readonly nowMs?: number
   /** Whether to include the metadata store as seen by each node. Default false. */
   readonly withStore?: boolean
+  /** Whether the run has left out a check or a comparison that can forbid restarts. Default false. */
+  readonly mayMissBan?: boolean
 }
 
 type Advise = (error: ErrorRecord) => ErrorRecord
@@ -111,10 +115,14 @@ export const buildReport = (input: ReportInput): Report => {
   const judged = input.checks.toSorted((a, b) => compareText(a.check.id, b.check.id))
   const pods = podsIn(snapshot)
   const waivers = holdingIn(input.waivers?.waivers ?? [], snapshot)
-  const { graded, ban } = findingsOf(judged, snapshot, waivers, (found) =>
-    withClues(found, { snapshot, reads, lifecycle }),
-  )
-  const advise = adviceIn(snapshot, lifecycle, ban, listFirstSteps(input))
+  const { graded, ban } = findingsOf(judged, snapshot, waivers, {
+    explain: (found) => withClues(found, { snapshot, reads, lifecycle }),
+    mayMissBan: input.mayMissBan,
+  })
+  const isBanOpen = ban?.mayPass ?? (input.mayMissBan === true && canFindBans(snapshot))
+  const restarted = isBanOpen ? listNodesToRestart(snapshot) : []
+  const firstSteps = new Map(restarted.map((node) => [node, askBeforeRestart([node], snapshot)]))
+  const advise = adviceIn(snapshot, lifecycle, ban, firstSteps)
   const ofNodes = new Set(judged.flatMap(({ check }) => (check.per === 'node' ? check.id : [])))
   const findings = graded
     .map(({ finding }) => (ofNodes.has(finding.check) ? withPods(finding, pods) : finding))
@@ -127,11 +135,14 @@ export const buildReport = (input: ReportInput): Report => {
   const adminUrl = valueOf(snapshot, facts.adminApi)?.address
   const endedMs = Date.parse(snapshot.endedAt)
   const nowMs = input.nowMs ?? endedMs
-  const seen = clusterReport(input, examined, advise)
+  const seen = clusterReport(input, examined, advise, askBeforeRestart(restarted, snapshot))
   const partitions = evidenceFor(judged, findEvidence(snapshot, lifecycle, seen.outages ?? []))
   const { state } = lifecycle
+  const comparedWith = findBanHistory(snapshot)?.comparison
+  const isBanned = ban !== null && !ban.mayPass
+  const ageMs = nowMs - endedMs
   const { verdict, gate } = gateOf(
-    { findings, checks, coverage, partitions, state, abortedBy, nowMs, ageMs: nowMs - endedMs },
+    { findings, checks, coverage, partitions, state, abortedBy, nowMs, ageMs, comparedWith, isBanned },
     policy,
   )
   return withGrades({
@@ -152,6 +163,7 @@ export const buildReport = (input: ReportInput): Report => {
     },
     scope: scopeOf(examined),
     evidence: partitions,
+    ...(comparedWith && { comparedWith }),
     cluster: withRestartWarning(seen, ban, examined),
     verdict,
     grade: { ...gradeMarkOf(graded), wouldBe: null },
@@ -244,7 +256,12 @@ const coverageOf = (judged: readonly JudgedCheck[]): number => {
   return shares.length === 0 ? 0 : shares.reduce((sum, share) => sum + share, 0) / shares.length
 }
 
-const clusterReport = (input: ReportInput, examined: Examinations, advise: Advise): ClusterReport => {
+const clusterReport = (
+  input: ReportInput,
+  examined: Examinations,
+  advise: Advise,
+  firstSteps: readonly Action[],
+): ClusterReport => {
   const { snapshot, lifecycle, withStore } = input
   const configuration = valueOf(snapshot, facts.nodesConfiguration)
   const idents = snapshot.nodes.flatMap(({ key }) => valueOf(snapshot, facts.ident, key) ?? [])
@@ -252,7 +269,7 @@ const clusterReport = (input: ReportInput, examined: Examinations, advise: Advis
   const versions = reported.flatMap((version) => version ?? valueOf(snapshot, facts.adminApi)?.version ?? [])
   const services = servicesReportOf(snapshot)
   const { state, because, waitsFor, settling, transitions } = lifecycle
-  const nextSteps = [...listFirstSteps(input), ...lifecycle.nextSteps]
+  const nextSteps = [...firstSteps, ...lifecycle.nextSteps]
   const details = nodeDetails(snapshot)
   const stuck = stuckPartitions(snapshot)
   const cluster = {
@@ -291,12 +308,6 @@ const clusterReport = (input: ReportInput, examined: Examinations, advise: Advis
   return { ...cluster, impact: impactOf(input, cluster, outages, examined), outages }
 }
 
-/** The usual steps for a registered node that does not serve include its restart. */
-const listFirstSteps = ({ snapshot, lifecycle, checks }: ReportInput): readonly Action[] =>
-  snapshot.nodes.some(({ key, registered }) => registered && lifecycle.nodes.get(key)?.state !== 'serving')
-    ? askForFullCheck(checks)
-    : []
-
 const toleranceIn = (snapshot: Snapshot, lifecycle: Lifecycle): Tolerance | null => {
   const parts = partsOf(snapshot, lifecycle)
   if ('unread' in parts) return null
@@ -331,7 +342,7 @@ export const adviceIn = (
   snapshot: Pick<Snapshot, 'nodes'>,
   lifecycle: Pick<Lifecycle, 'state' | 'nodes'>,
   ban: RestartBan | null = null,
-  beforeRestarts: readonly Action[] = [],
+  firstSteps: ReadonlyMap<string, readonly Action[]> = new Map(),
 ): ((error: ErrorRecord) => ErrorRecord) => {
   const keys = new Map(
     snapshot.nodes.flatMap(({ key, address }) => [[address, key] as const, [key, key] as const]),
@@ -346,9 +357,6 @@ export const adviceIn = (
     if (ban !== null && !ban.mayPass && node !== undefined)
       return { ...error, actions: [insteadOfRestart(ban)] }
     const actions = actionsFor(error, { cluster: lifecycle.state, node, allAnswer })
-    return {
-      ...error,
-      actions: (node ?? 'serving') === 'serving' ? actions : [...beforeRestarts, ...actions],
-    }
+    return { ...error, actions: [...(firstSteps.get(key ?? '') ?? []), ...actions] }
   }
 }

@@ -1,13 +1,24 @@
-import type { Action, ActionText, Finding, Snapshot } from '@restate-preflight/core'
+import {
+  type Action,
+  type ActionText,
+  facts,
+  type Finding,
+  nodeKey,
+  type Snapshot,
+  valueOf,
+} from '@restate-preflight/core'
 import {
   commandOf,
   keepSafeSteps,
+  lifecycleOf,
   listEffects,
   podsIn,
   type ServerStep,
   stepsInPods,
   toAction,
 } from '@restate-preflight/core/host'
+import { isMetadataMember } from '@restate-preflight/core/model'
+import { askBeforeRestart, canFindBans } from './ask-before-restart.ts'
 import { insteadOfRestart, type RestartBan } from './restart-ban.ts'
 import { withSafeRestarts } from './safe-restarts.ts'
 
@@ -22,7 +33,7 @@ export const finishSteps = (
   all: readonly UnfinishedFinding[],
   snapshot: Snapshot,
   ban: RestartBan | null,
-  beforeRestarts: readonly Action[],
+  mayMissBan: boolean,
 ): ReadonlyMap<Finding, readonly Action[]> => {
   const pods = podsIn(snapshot)
   const repairedBy = new Map<string, string>()
@@ -30,11 +41,16 @@ export const finishSteps = (
   const checkOf = new Map<string | null, string>(all.map(({ finding }) => [finding.id, finding.check]))
   const rank = ({ finding }: UnfinishedFinding): number => Number(finding.waiver !== null)
   for (const { finding, steps } of all.toSorted((a, b) => rank(a) - rank(b))) {
-    const cautious = filterSteps(steps, finding, snapshot)
+    const cautious = filterSteps(steps, finding, snapshot, ban)
     const safe =
-      ban === null ? withSafeRestarts(cautious, snapshot, finding.targets) : untilFirstRisk(cautious, ban)
-    const kept = safe.some(stopsNode) ? beforeRestarts.map(plainStep) : []
+      ban === null
+        ? withSafeRestarts(cautious, snapshot, finding.targets)
+        : untilFirstRisk(cautious, ban, snapshot)
+    const firstStop = mayMissBan && canFindBans(snapshot) ? safe.find(stopsNode) : undefined
+    const kept: ServerStep[] = []
     for (const step of safe) {
+      if (step === firstStop)
+        kept.push(...askBeforeRestart(step.nodes ?? listNodesOf(finding), snapshot).map(plainStep))
       // The repair of a cause changes what its consequences need.
       const other = step.writes && (checkOf.get(finding.causedBy) ?? repairedBy.get(step.writes))
       if (other !== undefined) {
@@ -49,19 +65,43 @@ export const finishSteps = (
   return finished
 }
 
+/** Undefined for a finding that is not about nodes. */
+const listNodesOf = ({ targets }: Finding): readonly string[] | undefined => {
+  const nodes = targets.flatMap(({ kind, id }) => (kind === 'node' ? id : []))
+  return nodes.length === 0 ? undefined : nodes
+}
+
 const filterSteps = (
   steps: readonly ServerStep[],
   finding: Finding,
   snapshot: Snapshot,
+  ban: RestartBan | null,
 ): readonly ServerStep[] => {
   const byAction = new Map<ActionText, ServerStep>(steps.map((step) => [step.action, step]))
-  const allowed = keepSafeSteps([...byAction.keys()], snapshot, { finding })
+  const insteadOfStart = ban === null || ban.mayPass ? undefined : insteadOfRestart(ban)
+  const allowed = keepSafeSteps([...byAction.keys()], snapshot, { finding, insteadOfStart })
   return allowed.map((action) => byAction.get(action) ?? plainStep(action))
 }
 
-const untilFirstRisk = (steps: readonly ServerStep[], ban: RestartBan): readonly ServerStep[] => {
-  const first = steps.findIndex((step) => stopsNode(step) || (!ban.mayPass && changesKey(step, ban.keys)))
+const untilFirstRisk = (
+  steps: readonly ServerStep[],
+  ban: RestartBan,
+  snapshot: Snapshot,
+): readonly ServerStep[] => {
+  const buildsOnDamage = (step: ServerStep): boolean =>
+    changesKey(step, ban.keys) || (step.tasks?.includes('start') === true && !restoresQuorum(step, snapshot))
+  const first = steps.findIndex((step) => stopsNode(step) || (!ban.mayPass && buildsOnDamage(step)))
   return first < 0 ? steps : [...steps.slice(0, first), plainStep(insteadOfRestart(ban))]
+}
+
+/** A node that starts loads the damaged value. But nothing can be repaired until the metadata store has a quorum. */
+const restoresQuorum = ({ nodes = [] }: ServerStep, snapshot: Snapshot): boolean => {
+  const registered = valueOf(snapshot, facts.nodesConfiguration)?.nodes ?? []
+  const others = registered.filter((node) => !isMetadataMember(node))
+  return (
+    lifecycleOf(snapshot).state === 'metadata-unavailable' &&
+    !others.some(({ id }) => nodes.includes(nodeKey(id)))
+  )
 }
 
 /** This also holds for a node that does not answer: if it only hangs, it still has its memory. */

@@ -22,6 +22,8 @@ export interface JudgedCheck {
   readonly required: boolean
   /** Set if the check is not part of the profile, and only ran to explain an outage. */
   readonly onlyInOutage?: true
+  /** Set if only its findings that forbid restarts were kept. */
+  readonly isOnlyForBans?: true | undefined
   /** Set if the selection or the configuration excludes the check. */
   readonly isLeftOut?: true
   /** Whether its findings are shown without counting. */

@@ -21,6 +21,7 @@ import type {
   PartitionsReport,
   ServicesReport,
 } from './overview/index.ts'
+import type { HistoryComparison } from '../judge/ban-history.ts'
 import type { OutageReport } from './outages/outage-report.ts'
 import type { Scope } from './scope/examination.ts'
 import type { WaiversReport } from './waivers-report.ts'
@@ -82,6 +83,8 @@ export interface Report {
   readonly requiredWithoutResult?: readonly string[]
   /** Missing unless the run should have used the history, and could not. */
   readonly history?: HistoryFailure
+  /** The history in which `maintenance` has looked for a reason against restarts. Missing without a history, and in recorded runs. */
+  readonly comparedWith?: HistoryComparison
   /** Set if checks that compare runs were selected, but the history has no earlier run of the cluster. */
   readonly firstRecordedRun?: true
   /** What has changed since the last audit. Missing unless both audits were recorded. */

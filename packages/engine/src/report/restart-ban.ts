@@ -1,6 +1,6 @@
-import { type Action, type Finding, type Message, preflight } from '@restate-preflight/core'
+import { type Action, type Finding, preflight } from '@restate-preflight/core'
 import { toAction } from '@restate-preflight/core/host'
-import { leftOutTexts, type PlannedCheck } from '../select/plan.ts'
+import { canForbidRestarts, type PlannedCheck } from '../select/plan.ts'
 import type { JudgedCheck } from './judged-check.ts'
 import type { ClusterReport } from './report.ts'
 import type { Examinations } from './scope/scope.ts'
@@ -20,21 +20,7 @@ export interface RestartBan {
 /** The checks that can find a reason to keep all nodes running. */
 export const guardsAmong = <One extends Pick<PlannedCheck, 'check'>>(
   planned: readonly One[],
-): readonly One[] =>
-  planned.filter(({ check }) =>
-    Object.values<Message>(check.messages).some(({ keepNodesRunning }) => keepNodesRunning),
-  )
-
-/** The step before any restart if the selection has left out such a check; otherwise none. */
-export const askForFullCheck = (judged: readonly JudgedCheck[]): readonly Action[] => {
-  const reasons: readonly string[] = [leftOutTexts.skipped, leftOutTexts['not-selected']]
-  const judgements = guardsAmong(judged).flatMap((guard) => guard.judgements)
-  if (!judgements.some(({ outcome }) => outcome.kind === 'skipped' && reasons.includes(outcome.reason)))
-    return []
-  const text =
-    'This run has left out checks that can forbid restarts. Before you restart a node, run all checks:'
-  return [toAction({ text, command: preflight('check') })]
-}
+): readonly One[] => planned.filter(({ check }) => canForbidRestarts(check))
 
 /** The ban among sorted findings; null if nodes may restart. A waiver lets a run pass, but does not make a restart safe, so it lifts no ban. */
 export const findRestartBan = (
@@ -57,9 +43,9 @@ export const findRestartBan = (
   }
 }
 
-/** What takes the place of steps that could stop a node. */
+/** What takes the place of steps that could stop or start a node. */
 export const insteadOfRestart = ({ finding }: RestartBan): Action => ({
-  text: `Keep all nodes running, and solve the finding of ${finding.check} first. Then check again for the remaining steps.`,
+  text: `Do not stop or start any node yet. Solve the finding of ${finding.check} first, and then check again for the remaining steps.`,
 })
 
 /** The first lines and the next steps of a report under a ban. The usual steps of a state can include a restart. */
@@ -73,7 +59,10 @@ export const withRestartWarning = (
   const warning = `Do not restart any node (${ban.finding.check}).`
   // Without an outage, the usual text says that a node may be lost.
   const effect = impact.problem === null ? (calls.summary ?? '') : impact.effect
-  const repair = toAction({ text: 'Keep all nodes running. For the repair:', command: preflight('check') })
+  const repair = toAction({
+    text: 'Keep all nodes running. For the repair:',
+    command: preflight('check', 'maintenance'),
+  })
   return {
     ...cluster,
     impact: { ...impact, effect: `${warning} ${effect}`.trim(), warning },

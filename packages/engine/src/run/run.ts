@@ -7,6 +7,7 @@ import { drive } from '../drive/drive.ts'
 import { againIfInDoubt } from '../judge/doubt.ts'
 import { withDeploymentChecks } from '../report/deployment-checks.ts'
 import { leftOutTexts } from '../select/plan.ts'
+import { dropIdleGuards, listChecksToRun, mayMissBan } from './guards-of-run.ts'
 import { notingPrevious, recordingOf, wholeRun } from './recording.ts'
 import { buildReport } from '../report/build-report.ts'
 import { skipped } from '../report/judged-check.ts'
@@ -41,7 +42,8 @@ const run = (input: RunInput): Promise<RunResult> => {
 const decideReport = (input: RunInput): Decide<RunResult, RunProgress> => {
   const { plan, policy, waivers, tool, also = [], settleMs = 0 } = input
   const compared = new Set<string>()
-  const { planned, ofDeployment = [] } = plan
+  const { ofDeployment = [] } = plan
+  const planned = listChecksToRun(input)
   const needs = [
     ...everyRunReads,
     ...neededFacts([...planned, ...ofDeployment].map(({ check }) => check)),
@@ -63,7 +65,9 @@ const decideReport = (input: RunInput): Decide<RunResult, RunProgress> => {
   return (timeline, now) => {
     const next = decide(timeline, now)
     if (next.kind === 'read') return { ...next, handOver: undefined }
-    const { snapshot, lifecycle, checks, first, rereads } = next.result
+    const { snapshot, lifecycle, first, rereads } = next.result
+    const checks = dropIdleGuards(next.result.checks)
+    const left = plan.left.filter(({ check }) => !checks.some((one) => one.check === check))
     const abortedBy = now.isAborted ? (now.interruptedBy ?? 'deadline') : null
     const report = buildReport({
       tool,
@@ -84,7 +88,8 @@ const decideReport = (input: RunInput): Decide<RunResult, RunProgress> => {
         timeline.reads.map((read) => read.snapshot),
       ),
       reads: [first, ...rereads],
-      checks: [...checks, ...plan.left.map(({ check, reason }) => skipped(check, leftOutTexts[reason]))],
+      checks: [...checks, ...left.map(({ check, reason }) => skipped(check, leftOutTexts[reason]))],
+      mayMissBan: mayMissBan(input, checks),
     })
     return done({
       report: withDeploymentChecks(report, ofDeployment, now.nowMs, snapshot),

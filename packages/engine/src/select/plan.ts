@@ -4,6 +4,7 @@ import {
   type FactDefinition,
   facts,
   type FindingDraft,
+  type Message,
   type Plugin,
   PreflightError,
   severities,
@@ -21,6 +22,7 @@ import {
   pluginOf,
   refuseDuplicateChecks,
 } from '@restate-preflight/core/host'
+import { findBanHistory } from '../judge/ban-history.ts'
 import { matchesPattern } from './matches-pattern.ts'
 
 /** The settings of a check in the configuration. */
@@ -65,6 +67,8 @@ export interface PlannedCheck {
   readonly required: boolean
   /** Whether its findings are shown without counting. */
   readonly advisory?: true
+  /** Whether only its findings that forbid restarts are kept. */
+  readonly isOnlyForBans?: true
   readonly options: { readonly [name: string]: unknown }
   /** Whether a waiver of the run may cover a finding. Default: none does. */
   readonly mayBeWaived?: (draft: FindingDraft) => boolean
@@ -83,6 +87,8 @@ export interface Plan {
   readonly left: readonly LeftOut[]
   /** The checks that are only left out for their cost, and can find the cause of an outage. Default: none. */
   readonly explaining?: readonly PlannedCheck[]
+  /** The checks that can forbid restarts, and are only left out for their cost or because they are not selected. Default: none. */
+  readonly unplannedGuards?: readonly PlannedCheck[]
   /** The checks with `facts.step` that are asked about a deployment at the end of the run. Default: none. */
   readonly ofDeployment?: readonly PlannedCheck[]
 }
@@ -114,10 +120,15 @@ export const planChecks = (plugins: readonly Plugin[], selection: Selection): Pl
   const planned: PlannedCheck[] = []
   const explaining: PlannedCheck[] = []
   const left: LeftOut[] = []
+  const unplannedGuards: PlannedCheck[] = []
   for (const check of checks) {
     const setting = selection.settings[check.id]
     const reason = reasonToLeave(check, selection, setting)
-    if (!isAboutStep(check) && waitsForRequest(check, selection)) {
+    const waits = !isAboutStep(check) && waitsForRequest(check, selection)
+    const isUnplanned = reason === 'not-selected' || (waits && reason === null)
+    if (isUnplanned && check.onRequest !== true && canForbidRestarts(check))
+      unplannedGuards.push(planOnlyForBans(plannedCheck(check, setting)))
+    if (waits) {
       if (reason === null && canExplain(check))
         explaining.push({ ...plannedCheck(check, setting), required: false })
     } else if (reason !== null) left.push({ check, reason })
@@ -125,14 +136,29 @@ export const planChecks = (plugins: readonly Plugin[], selection: Selection): Pl
       planned.push({ ...plannedCheck(check, setting), required: false, advisory: true })
     else planned.push(plannedCheck(check, setting))
   }
-  return { planned, left, explaining }
+  return { planned, left, explaining, unplannedGuards }
 }
 
 /** Checks that compare snapshots run only if there is an earlier snapshot. */
 export const checksFor = (planned: readonly PlannedCheck[], snapshot: Snapshot): readonly PlannedCheck[] => {
-  const isCompared = valueOf(snapshot, facts.earlierSnapshot) !== undefined
-  return planned.filter(({ check: { phase } }) => phase !== 'compared' || isCompared)
+  if (valueOf(snapshot, facts.earlierSnapshot) !== undefined) return planned
+  const comparesForBans = findBanHistory(snapshot)?.earlier !== undefined
+  return planned.flatMap((one) => {
+    if (one.check.phase !== 'compared') return one
+    return comparesForBans && canForbidRestarts(one.check) ? planOnlyForBans(one) : []
+  })
 }
+
+/** Whether a check can find a reason to keep all nodes running. Such a check is called a guard. */
+export const canForbidRestarts = ({ messages }: Check): boolean =>
+  Object.values<Message>(messages).some(({ keepNodesRunning }) => keepNodesRunning)
+
+/** Such a check would not run otherwise, so nothing but a ban may change the result. */
+const planOnlyForBans = (planned: PlannedCheck): PlannedCheck => ({
+  ...planned,
+  required: false,
+  isOnlyForBans: true,
+})
 
 /** Checks that run only on request are not mentioned in other runs. */
 const waitsForRequest = (

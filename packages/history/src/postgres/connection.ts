@@ -1,4 +1,5 @@
 import { EventEmitter } from 'node:events'
+import { Socket } from 'node:net'
 import type pg from 'pg'
 import { parametersOf, type PostgresParameters } from './url.ts'
 
@@ -8,7 +9,7 @@ export const postgresSchema = 'restate_preflight'
 const applicationName = 'restate-preflight'
 
 /** The options of a pool of `pg` that connects like `psql`. A server that has vanished sends no error, so each wait has a limit. */
-export const postgresConnection = (url: string) => {
+export const postgresConnection = (url: string, signal?: AbortSignal) => {
   const parameters = parametersOf(url, process.env)
   const { host = '', connect_timeout: seconds } = parameters
   const timeoutMs = Number(seconds) > 0 ? Number(seconds) * 1_000 : 5_000
@@ -20,6 +21,7 @@ export const postgresConnection = (url: string) => {
         connectionTimeoutMillis: timeoutMs,
         query_timeout: 15_000,
         keepAlive: true,
+        ...(signal && { stream: () => new Socket({ signal }) }),
       })
     }
   }

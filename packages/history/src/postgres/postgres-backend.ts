@@ -11,11 +11,11 @@ import { migrations } from './migrations.ts'
 const undefinedTable = '42P01'
 
 /** A history in a PostgreSQL database. */
-export const postgresBackend = (url: string, { readOnly }: OpenOptions): Backend => {
+export const postgresBackend = (url: string, { readOnly, signal }: OpenOptions): Backend => {
   const name = historyName(url)
   return {
     open: async () => {
-      const dialect = new PostgresDialect({ pool: poolOf(url) })
+      const dialect = new PostgresDialect({ pool: poolOf(url, signal) })
       const db = new Kysely<Tables>({ dialect }).withSchema(postgresSchema)
       try {
         const version = await versionOf(db, name)
@@ -78,13 +78,13 @@ const hasSchema = async (db: Queries): Promise<boolean> =>
 const maxConnections = 4
 const maxWaitMs = 30_000
 
-const poolOf = (url: string): PostgresPool => {
+const poolOf = (url: string, signal: AbortSignal | undefined): PostgresPool => {
   const types = new pg.TypeOverrides()
   // Times and positions are far below 2^53.
   types.setTypeParser(pg.types.builtins.INT8, Number)
   // Waiting for a busy connection may take longer than connecting.
   const pool = new pg.Pool({
-    ...postgresConnection(url),
+    ...postgresConnection(url, signal),
     types,
     max: maxConnections,
     connectionTimeoutMillis: maxWaitMs,

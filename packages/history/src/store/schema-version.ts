@@ -3,6 +3,8 @@ import { PreflightError } from '@restate-preflight/core'
 export interface OpenOptions {
   /** Neither creates nor migrates the history, and needs no permission to write. Rejects with RP1224 if there is none. */
   readonly readOnly?: boolean
+  /** Closes all connections to a server, so that one that stays silent keeps no process alive. */
+  readonly signal?: AbortSignal | undefined
 }
 
 interface Schema {

@@ -1,7 +1,7 @@
 import { facts, type NodeEntry, valueOf, versionsInUse } from '@restate-preflight/core'
 import type { AbortCause } from '@restate-preflight/core/host'
 import { reportSchemaVersion, signalExitCode } from '@restate-preflight/engine'
-import { exitCodeByAnswer } from '@restate-preflight/engine/parts'
+import { exitCodeByAnswer, findBanHistory } from '@restate-preflight/engine/parts'
 import type { Asked } from './ask.ts'
 import type { CanIReport } from './can-i-report.ts'
 import { largestWithinReach } from './reach.ts'
@@ -18,6 +18,7 @@ export const buildCanIReport = (asked: Asked, { tool, abortedBy }: CanIOptions):
   const { snapshot, question } = asked.situation
   const configuration = valueOf(snapshot, facts.nodesConfiguration)
   const versions = configuration === undefined ? [] : versionsInUse(configuration)
+  const comparedWith = findBanHistory(snapshot)?.comparison
   return {
     schemaVersion: reportSchemaVersion,
     tool,
@@ -29,6 +30,7 @@ export const buildCanIReport = (asked: Asked, { tool, abortedBy }: CanIOptions):
       nodes: nodesOf(snapshot.nodes),
     },
     takenAt: snapshot.endedAt,
+    ...(comparedWith && { comparedWith }),
     exitCode: signalExitCode(abortedBy) ?? exitCodeByAnswer[asked.answer],
     answer: asked.answer,
     rule: asked.rule,

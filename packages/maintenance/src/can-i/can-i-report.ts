@@ -1,6 +1,7 @@
 import type { Action, Answer } from '@restate-preflight/core'
 import type { LargestSets } from '@restate-preflight/core/host'
 import type { Instant } from '@restate-preflight/core/model'
+import type { HistoryComparison } from '@restate-preflight/engine'
 import type { Blocker, ReportSchemaVersion } from '@restate-preflight/engine/parts'
 
 /** What is to be done with the nodes. */
@@ -22,6 +23,8 @@ export interface CanIReport {
     readonly nodes: readonly NodeOfReport[]
   }
   readonly takenAt: Instant
+  /** The history in which it has looked for a reason against restarts. Missing without a history. */
+  readonly comparedWith?: HistoryComparison
   readonly answer: Answer
   /** The name of the rule that gave the answer, for example `component-stops`. */
   readonly rule: string

@@ -1,6 +1,6 @@
 import { PreflightError, type Snapshot } from '@restate-preflight/core'
 import { lifecycleOf } from '@restate-preflight/core/host'
-import { abortCause } from '@restate-preflight/engine'
+import { abortCause, describeComparison } from '@restate-preflight/engine'
 import { againIfInDoubt } from '@restate-preflight/engine/parts'
 import { withAdvisoryNotes } from './advisory-notes.ts'
 import { askCluster, type AskInput } from './ask.ts'
@@ -51,10 +51,12 @@ export const canI = async (input: CanIInput): Promise<CanIResult> => {
     }),
   )
   const report = buildCanIReport(asked, { tool, abortedBy: abortCause(signal) })
+  const unmeasured = 'unread' in asked.situation ? [] : noteUnmeasuredDisks(asked.situation)
+  const uncompared = report.comparedWith?.error ? [describeComparison(report.comparedWith)] : []
   return {
     report: { ...report, notes: [...report.notes, ...notes()] },
     snapshot: asked.situation.snapshot,
-    caveats: 'unread' in asked.situation ? [] : noteUnmeasuredDisks(asked.situation),
+    caveats: [...unmeasured, ...uncompared],
   }
 }
 

@@ -1,15 +1,15 @@
 import { type Check, type Lifecycle, preflight, type Snapshot, type Target } from '@restate-preflight/core'
 import { isSilent } from '@restate-preflight/core/helpers'
-import { cautionFor, lifecycleOf, neededFacts, toAction } from '@restate-preflight/core/host'
+import { actionsFor, cautionFor, lifecycleOf, neededFacts, toAction } from '@restate-preflight/core/host'
 import type { JudgedCheck, PlannedCheck } from '@restate-preflight/engine'
 import {
   checksFor,
   confirming,
   done,
   type Done,
+  findBanHistory,
   findingsOf,
   guardsAmong,
-  type JudgedPlan,
   judgeSnapshot,
   type Moment,
   type NextRead,
@@ -39,13 +39,13 @@ export const guarding = (
   now: Moment,
 ): Done<ClusterReading> | Omit<NextRead<never, RecheckProgress>, 'handOver'> => {
   const lifecycle = lifecycleOf(snapshot)
-  const guards = checksFor(guardsAmong(checks), snapshot)
-  const judged = judgeSnapshot(guards, snapshot, lifecycle).map(withDangersOnly)
+  const guards = guardsAmong(checks).map((guard): PlannedCheck => ({ ...guard, isOnlyForBans: true }))
+  const judged = judgeSnapshot(checksFor(guards, snapshot), snapshot, lifecycle)
   const policy = { mode: 'findings', failOn: 'low', showsOnlyWorst: true, mayBeExcused: () => false } as const
   const next = confirming({ ...policy, judged })(timeline, now)
   if (next.kind === 'read') return next
   const danger = dangerIn(next.result.checks, snapshot)
-  const doubt = doubtIn(next.result.checks, { snapshot, lifecycle })
+  const doubt = doubtIn(next.result.checks, { snapshot, lifecycle }) ?? requireHistory(snapshot)
   return done({ snapshot, lifecycle, danger, doubt })
 }
 
@@ -104,6 +104,19 @@ const doubtIn = (
   }
 }
 
+/** The answer instead of yes if the policy requires a history that could not be compared; otherwise null. */
+const requireHistory = (snapshot: Snapshot): Judged | null => {
+  const history = findBanHistory(snapshot)
+  if (history?.isRequired !== true || history.comparison.error === null) return null
+  return {
+    ...noDetails,
+    answer: 'unknown',
+    because: '`policy.requireHistory` is set, but nothing was compared with the history',
+    nextSteps: actionsFor(history.comparison.error),
+    consequences: ['no-history'],
+  }
+}
+
 /** What the facts of a check could not be read for. */
 const unreadBy = (check: Check, { facts }: Snapshot): readonly Target[] =>
   neededFacts([check]).flatMap(({ id, per }) =>
@@ -111,12 +124,3 @@ const unreadBy = (check: Check, { facts }: Snapshot): readonly Target[] =>
       status === 'unavailable' ? [{ kind: per, id: subject }] : [],
     ),
   )
-
-const withDangersOnly = ({ judgements, ...judged }: JudgedPlan): JudgedPlan => ({
-  ...judged,
-  judgements: judgements.map(({ target, outcome }) => {
-    if (outcome.kind !== 'finding') return { target, outcome }
-    const drafts = outcome.drafts.filter(({ texts }) => texts.keepNodesRunning)
-    return { target, outcome: drafts.length === 0 ? { kind: 'pass' } : { ...outcome, drafts } }
-  }),
-})

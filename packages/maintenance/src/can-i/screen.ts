@@ -1,5 +1,6 @@
 import { agree, compareText, list, nodeName } from '@restate-preflight/core'
 import { elapsed } from '@restate-preflight/core/host'
+import { describeComparison } from '@restate-preflight/engine'
 import type { CiResult, ReporterOptions } from '@restate-preflight/reporters'
 import {
   answerForCi,
@@ -25,6 +26,7 @@ const maxBlockers = 4
 export const canIPretty = (original: CanIReport, options: ReporterOptions = {}): string => {
   const report = printable(original)
   const page = pageOf(options)
+  const { comparedWith } = report
   const { glyph, word, tone } = answers[report.answer]
   const sentence = (text: string): Block => wrap(text, textWidth(page) - 2).map((line) => `  ${line}`)
   return joinBlocks([
@@ -36,6 +38,7 @@ export const canIPretty = (original: CanIReport, options: ReporterOptions = {}):
           ...stepsBlock(page, report.nextSteps, 2),
         ],
     largestLines(page, report),
+    isOnlyAboutLargest(report) && comparedWith ? wrap(describeComparison(comparedWith), textWidth(page)) : [],
   ])
 }
 
@@ -62,6 +65,7 @@ const detailsOf = (report: CanIReport): readonly string[] => [
   ...report.notes,
   ...(report.waitFor.length === 0 ? [] : [`Waiting for ${report.waitFor.join(', and for ')}.`]),
   ...report.alreadyBroken.map(({ reason }) => `Already broken: ${reason}.`),
+  ...(report.comparedWith === undefined ? [] : [describeComparison(report.comparedWith)]),
 ]
 
 const verbs: Readonly<Record<CanIReport['step'], string>> = {

@@ -1,4 +1,5 @@
 import type { Action } from '@restate-preflight/core'
+import type { HistoryComparison } from '@restate-preflight/engine'
 import type { ReportSchemaVersion } from '@restate-preflight/engine/parts'
 import type { PlannedNode } from './rolling-plan.ts'
 
@@ -9,6 +10,8 @@ export interface PlanReport {
   readonly plan: 'rolling-restart' | 'upgrade'
   /** The new version; null for a restart. */
   readonly to: string | null
+  /** The history in which it has looked for a reason against restarts. Missing without a history. */
+  readonly comparedWith?: HistoryComparison
   /** The remaining nodes, in order. */
   readonly nodes: readonly PlannedNode[]
   /** IDs of the nodes that have restarted. */

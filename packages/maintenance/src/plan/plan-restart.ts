@@ -1,6 +1,7 @@
 import type { Snapshot } from '@restate-preflight/core'
 import { lifecycleOf, partsOf } from '@restate-preflight/core/host'
 import { exitCodes, reportSchemaVersion } from '@restate-preflight/engine'
+import { findBanHistory } from '@restate-preflight/engine/parts'
 import { type Asked, askCluster, type AskInput } from '../can-i/ask.ts'
 import type { PlanReport } from './plan-report.ts'
 import { customCheckRefuses, judgeNodeStep } from '../can-i/custom-checks.ts'
@@ -39,11 +40,13 @@ const buildPlanReport = (asked: Asked, { tool, checks }: PlanInput): PlanReport 
   const { situation, answer, because, nextSteps } = asked
   const { question, danger, snapshot } = situation
   const { to } = question
+  const comparedWith = findBanHistory(snapshot)?.comparison
   const base = {
     schemaVersion: reportSchemaVersion,
     tool,
     plan: to === undefined ? ('rolling-restart' as const) : ('upgrade' as const),
     to: to ?? null,
+    ...(comparedWith && { comparedWith }),
     done: [],
     nodes: [],
     notes: [],

@@ -1,4 +1,5 @@
 import { counted } from '@restate-preflight/core'
+import { describeComparison } from '@restate-preflight/engine'
 import type { ReporterOptions } from '@restate-preflight/reporters'
 import {
   type Block,
@@ -20,7 +21,9 @@ import type { PlanReport } from './plan-report.ts'
 export const planPretty = (original: PlanReport, options: ReporterOptions = {}): string => {
   const report = printable(original)
   const page = pageOf(options)
-  const { nodes, done, stoppedBy, notes, nextSteps, to } = report
+  const { nodes, done, stoppedBy, comparedWith, nextSteps, to } = report
+  const notes =
+    comparedWith === undefined ? report.notes : [...report.notes, describeComparison(comparedWith)]
   const verb = to === null ? 'restart' : 'upgrade'
   const sentences = notes.flatMap((note) =>
     notes.length === 1 ? wrap(note, textWidth(page)) : hanging('• ', wrap(note, textWidth(page) - 2)),

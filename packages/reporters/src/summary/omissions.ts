@@ -1,6 +1,6 @@
 import { type Action, agree, counted, type ErrorRecord, list, nodeName } from '@restate-preflight/core'
 import { capitalized } from '@restate-preflight/core/host'
-import { historyFailureTexts, type Report } from '@restate-preflight/engine'
+import { describeComparison, historyFailureTexts, type Report } from '@restate-preflight/engine'
 import { listed } from '../pretty/layout.ts'
 import { nodesOutOfReach } from './plugin-lines.ts'
 
@@ -86,7 +86,8 @@ const ofCustomChecks = ({ customChecks }: Report, isVerbose: boolean): readonly 
   ]
 }
 
-const ofHistory = ({ history, firstRecordedRun }: Report): readonly Omission[] => {
+const ofHistory = ({ history, firstRecordedRun, comparedWith }: Report): readonly Omission[] => {
+  if (comparedWith !== undefined) return [{ text: describeComparison(comparedWith), isAboutSetup: true }]
   if (history === undefined) return firstRecordedRun ? [{ text: firstRunText, isAboutSetup: true }] : []
   const { failed, error, notChecked } = history
   const cause = `${capitalized(historyFailureTexts[failed])}: ${error.message.replace(/\.$/u, '')} (${error.code}).`

@@ -142,5 +142,5 @@ const markPlugin = (plugin: PluginReport, report: Report): PluginLine['mark'] =>
 /** IDs of the checks that fail the gate or refuse the deployment. */
 export const stoppingChecks = ({ gate }: Report): readonly string[] =>
   gate.reasons.flatMap(({ rule, checks }) =>
-    rule === 'fail-on' || rule === 'deployment-allowed' ? checks : [],
+    ['fail-on', 'restarts-allowed', 'deployment-allowed'].includes(rule) ? checks : [],
   )

@@ -55,7 +55,8 @@ export const alertConditionOf = (report: Report): AlertCondition | null => {
 /** The findings that fail the gate. Rules such as `max-findings-low` do not name their checks. */
 export const failingFindings = ({ gate, findings, verdict }: Report): readonly Finding[] => {
   const counted = verdict === 'failing' ? findings.filter(isCounted) : []
-  const checks = gate.reasons.filter(({ rule }) => rule === 'fail-on').flatMap(({ checks }) => checks)
+  const reasons = gate.reasons.filter(({ rule }) => rule === 'fail-on' || rule === 'restarts-allowed')
+  const checks = reasons.flatMap((reason) => reason.checks)
   const isTooMany = (severity: Severity) =>
     gate.reasons.some(({ rule }) => rule === `max-findings-${severity}`)
   return counted.filter(

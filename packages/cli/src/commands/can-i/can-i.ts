@@ -7,7 +7,7 @@ import { PreflightCommand } from '../../running/base-command.ts'
 import { startRun } from '../../running/command-run.ts'
 import { registerFlags, removalFlags } from '../../flags/deployment-flags.ts'
 import { configureFlags } from '../../flags/configure-flags.ts'
-import { configFlags, connectionFlags, formatFlag, outputFlags } from '../../flags/flags.ts'
+import { configFlags, connectionFlags, formatFlag, outputFlags, recordFlags } from '../../flags/flags.ts'
 import { durationOf, namesIn } from '../../flags/flag-values.ts'
 import { forDeployments } from '../../connect/for-deployments.ts'
 import { kubernetesOf } from '../../connect/gateway.ts'
@@ -21,7 +21,7 @@ export default class CanI extends PreflightCommand {
   static override summary = 'Check whether a deployment, node or setting can change safely.'
   static override description = `register URL|ARN checks whether Restate accepts a service deployment, and whether it would break recent callers or waiting calls, or reset settings. remove deployment ID|URL checks whether calls still need a deployment. Both need only the Admin API.
 
-stop, restart, remove and upgrade NODE… compute what would stop working without the nodes: the metadata store, logs, partitions, the admin API and the ingress.
+stop, restart, remove and upgrade NODE… compute what would stop working without the nodes: the metadata store, logs, partitions, the admin API and the ingress. If there is a history, they also compare the metadata with its last run.
 
 configure FILE checks whether the version of Restate in --server reads every setting of FILE and of --env-file. With -, it reads the output of docker compose config or helm template. It needs no cluster. With one, it also compares the names of the node and the cluster.
 
@@ -79,6 +79,7 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
       helpValue: 'FILE',
       exclusive: ['address', 'namespace'],
     }),
+    history: recordFlags.history,
     ...registerFlags,
     ...removalFlags,
     ...configureFlags,
@@ -124,14 +125,15 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
     const waitMs = durationOf('wait', flags.wait, '5m') ?? 0
     using run = startRun(flags, settings, { prepared, timeoutMs: settings.timeoutMs + waitMs })
     const { signal, progress } = run
-    await using source = await run.open()
+    const { compareForBans } = await import('../../history/compare-for-bans.ts')
+    const { checks, noted, shorten } = trackCustomChecks(prepared)
+    await using source = compareForBans(await run.open(), { settings, config: loaded.config, checks })
     if (kubeNode !== undefined) {
       const { api, namespace } = await kubernetesOf(settings)
       const { requireKubeNode } = await import('@restate-preflight/kubernetes')
       await requireKubeNode(api, namespace, kubeNode, signal)
     }
     const { canI, canIForCi, canIPretty } = await import('@restate-preflight/maintenance')
-    const { checks, noted, shorten } = trackCustomChecks(prepared)
     const { report, snapshot } = await canI({
       tool: this.tool,
       source,

@@ -1,8 +1,8 @@
-import type { Settings } from '@restate-preflight/config'
 import type { PlannedCollector } from '@restate-preflight/engine'
 import type { KubernetesApi } from '@restate-preflight/kubernetes'
 import type { GuardProcess } from '@restate-preflight/kubernetes/guard'
 import { connect } from '../../connect/connection.ts'
+import { type BanSearch, compareForBans } from '../../history/compare-for-bans.ts'
 import { showProgress } from '../../output/progress.ts'
 import { openSource } from '../../connect/source.ts'
 
@@ -15,10 +15,11 @@ const maxReplyMs = 5_000
  * @throws PreflightError if the addresses or TLS files in the settings are invalid.
  */
 export const clusterOpener = async (
-  settings: Settings,
+  search: BanSearch,
   api: KubernetesApi,
   collectors: readonly PlannedCollector[],
 ): Promise<Pick<GuardProcess, 'openCluster' | 'askNode'>> => {
+  const { settings } = search
   const silent = showProgress({ isTerminal: false, width: 0, color: false })
   // In a pod, nodes are reached by IP, so a drain that moves the DNS server does no harm. Elsewhere, port-forwards are not used: they
   // would take a wide permission, and much of the time for a decision.
@@ -30,7 +31,9 @@ export const clusterOpener = async (
   // Opening does not connect yet, but reports invalid settings before the first decision.
   await (await open(['localhost']))[Symbol.asyncDispose]()
   return {
-    openCluster: open,
+    // The default file belongs to a user, and not to a server.
+    openCluster: async (ofPods) =>
+      settings.history === null ? open(ofPods) : compareForBans(await open(ofPods), search),
     askNode: async (address, signal) => {
       // A node reports its identity from memory, so that takes no longer than a connection.
       const rpcTimeoutMs = Math.min(settings.rpcTimeoutMs, settings.connectTimeoutMs, maxReplyMs)

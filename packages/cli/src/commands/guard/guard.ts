@@ -125,7 +125,7 @@ The guard runs in the Kubernetes cluster, and connects to the pods directly. Ctr
         webhook: flags.webhook,
         usesChart: process.env['RESTATE_PREFLIGHT_HELM_RELEASE'] !== undefined,
       },
-      ...(await clusterOpener(settings, api, collectors)),
+      ...(await clusterOpener({ settings, config: loaded.config, checks: plan.planned }, api, collectors)),
       api,
       checks: plan.planned,
       tool: this.tool,

@@ -4,7 +4,7 @@ import type { Settings } from '@restate-preflight/config'
 import { dayMs } from '@restate-preflight/core/host'
 import { startRun } from '../../running/command-run.ts'
 import { durationOf, namesIn } from '../../flags/flag-values.ts'
-import { configFlags, connectionFlags, outputFlags, repeatable } from '../../flags/flags.ts'
+import { configFlags, connectionFlags, outputFlags, recordFlags, repeatable } from '../../flags/flags.ts'
 import { parseOutputs } from '../../output/outputs.ts'
 import type { Prepared } from '../../check/prepare.ts'
 import { trackCustomChecks } from '../../plugins/custom-notes.ts'
@@ -37,6 +37,7 @@ export const planFlags = {
     default: 'restate-preflight-plan.json',
     helpValue: 'FILE',
   }),
+  history: recordFlags.history,
   output: outputFlags.output,
   verbose: Flags.boolean({
     char: 'v',
@@ -67,6 +68,8 @@ export const planCommand = async (
   const { checks, noted, shorten } = trackCustomChecks(prepared)
   const { report, snapshot } = await runPlan(run, {
     checks,
+    settings,
+    config: prepared.config,
     tool,
     to,
     command: flags.run,

@@ -9,13 +9,7 @@ import {
   valueOf,
 } from '@restate-preflight/core'
 import { shellWord } from '@restate-preflight/core/host'
-import {
-  abortCause,
-  exitCodes,
-  type PlannedCheck,
-  signalExitCode,
-  systemClock,
-} from '@restate-preflight/engine'
+import { abortCause, exitCodes, signalExitCode, systemClock } from '@restate-preflight/engine'
 import {
   type PlannedNode,
   type PlanReport,
@@ -24,13 +18,12 @@ import {
   rollThrough,
 } from '@restate-preflight/maintenance'
 import { printable } from '@restate-preflight/reporters/formats'
+import { type BanSearch, compareForBans } from '../../history/compare-for-bans.ts'
 import type { CommandRun } from '../../running/command-run.ts'
 import { runCommand } from '../../running/run-command.ts'
 import { openState, removeState, saveState } from './state-file.ts'
 
-export interface RunPlanInput {
-  /** The checks that can forbid a restart. */
-  readonly checks: readonly PlannedCheck[]
+export interface RunPlanInput extends BanSearch {
   readonly tool: PlanReport['tool']
   /** The new version; undefined for a restart. */
   readonly to: string | undefined
@@ -53,7 +46,7 @@ export const runPlan = async (
 ): Promise<{ readonly report: PlanReport; readonly snapshot: Snapshot }> => {
   const { checks, tool, to, command, waitMs, downtimeMs, accepted, stateFile } = input
   if (command !== undefined) refuseWithoutNode(command)
-  await using source = await run.open()
+  await using source = compareForBans(await run.open(), input)
   const { signal, progress } = run
   const { report: plan, snapshot } = await planRestart({
     tool,

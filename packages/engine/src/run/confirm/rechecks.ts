@@ -115,11 +115,16 @@ export const confirmedChecks = ({ judged, findings }: Confirming): readonly Judg
   const standing = new Set(standingIn({ findings }).map(({ draft }) => draft))
   const isShown = (draft: FindingDraft) => draft.shows === undefined || standing.has(draft)
   return judged.map(
-    ({ planned: { check, required, advisory, severity, messages }, judgements, durationMs }) => ({
+    ({
+      planned: { check, required, advisory, isOnlyForBans, severity, messages },
+      judgements,
+      durationMs,
+    }) => ({
       check,
       // A pass must not depend on whether the run came a minute too early.
       required: required || (advisory !== true && judgements.some(isNotKnownYet)),
       advisory,
+      isOnlyForBans,
       durationMs,
       // The others are not copied, because a large cluster has millions of them.
       judgements: judgements.map((judgement) => {

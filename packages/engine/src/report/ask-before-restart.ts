@@ -1,0 +1,51 @@
+/**
+ * If a run may have missed a ban, its advice to restart a node begins with `can-i`, which ignores every selection of checks and reads the history.
+ * @packageDocumentation
+ */
+
+import {
+  type Action,
+  factOf,
+  facts,
+  nodeNames,
+  preflight,
+  type Snapshot,
+  valueOf,
+} from '@restate-preflight/core'
+import { errorKind, lifecycleOf, toAction } from '@restate-preflight/core/host'
+
+/** Without the metadata store, `can-i` cannot find what a run has missed, and would only delay the way back to a quorum. */
+export const canFindBans = (snapshot: Snapshot): boolean =>
+  valueOf(snapshot, facts.nodesConfiguration) !== undefined &&
+  lifecycleOf(snapshot).state !== 'metadata-unavailable'
+
+/** The step before a restart of these nodes, or of any node if none is named. None if no registered process would stop. */
+export const askBeforeRestart = (
+  nodes: readonly string[] | undefined,
+  snapshot: Snapshot,
+): readonly Action[] => {
+  const running = nodes?.filter((node) => isRegistered(node, snapshot) && !refusesConnections(node, snapshot))
+  if (running?.length === 0) return []
+  const only = running?.length === 1 ? running[0] : undefined
+  const text =
+    only === undefined
+      ? 'Before you restart a node, ask whether that is safe. For <NODE>, use its name:'
+      : `Before you restart ${nodeNames(snapshot.nodes)(only)}, ask whether that is safe:`
+  return [toAction({ text, command: preflight('can-i', 'restart', only ?? '<NODE>') })]
+}
+
+/** The nodes in a state whose usual steps include a restart. */
+export const listNodesToRestart = (snapshot: Snapshot): readonly string[] => {
+  const { nodes } = lifecycleOf(snapshot)
+  return [...nodes].flatMap(([key, { state }]) =>
+    ['hung', 'orphan', 'unreachable'].includes(state) ? key : [],
+  )
+}
+
+const isRegistered = (node: string, { nodes }: Snapshot): boolean =>
+  nodes.some(({ key, registered }) => registered && key === node)
+
+const refusesConnections = (node: string, snapshot: Snapshot): boolean => {
+  const ident = factOf(snapshot, facts.ident, node)
+  return ident.status === 'unavailable' && errorKind(ident.error) === 'connection-failed'
+}
