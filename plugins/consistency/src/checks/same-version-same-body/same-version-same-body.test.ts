@@ -3,6 +3,7 @@ import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit
 import { checkTester } from '@restate-preflight/testkit/vitest'
 import { expect, it } from 'vitest'
 import { comparedValues, findingsIn } from '../../../test/re-check.ts'
+import { registered } from '../../../test/compared.ts'
 import { sameVersionSameBody } from './same-version-same-body.ts'
 
 const digest = (text: string) => (value: MetadataDigest | null) =>
@@ -22,6 +23,14 @@ const twoContents = () =>
 
 checkTester(sameVersionSameBody, {
   passes: [
+    {
+      name: 'an old server whose cache lacks the features',
+      snapshot: registered(clusterBuilder(), {}, { 2: '1.6.2' }).change(
+        facts.cachedNodesConfiguration,
+        digest('a'),
+        'N2',
+      ),
+    },
     { name: 'the same content everywhere', snapshot: clusterBuilder() },
     { name: 'the nodes that answer, while one is down', snapshot: clusterBuilder().down('N3') },
     {
@@ -42,6 +51,15 @@ checkTester(sameVersionSameBody, {
     },
   ],
   finds: [
+    {
+      name: 'an old server that differs in a cluster without features',
+      snapshot: registered(clusterBuilder(), { features: [] }, { 2: '1.6.2' }).change(
+        facts.cachedNodesConfiguration,
+        digest('a'),
+        'N2',
+      ),
+      findings: [{ message: 'bodies-differ', targets: ['nodes_config'] }],
+    },
     {
       name: 'a store whose content differs from that of all caches',
       snapshot: twoContents(),

@@ -1,13 +1,17 @@
 import {
   agree,
+  clusterSubject,
   compareText,
   defineCheck,
   facts,
   list,
   type MetadataDigest,
+  nodeKey,
   preflight,
 } from '@restate-preflight/core'
 import { isCachedKey } from '@restate-preflight/core/helpers'
+import type { NodesConfiguration } from '@restate-preflight/core/model'
+import { nodesWithout } from '../../older-servers.ts'
 import { causesOfDifference } from '../../split-clusters.ts'
 import { undecoded } from '../../undecoded.ts'
 import { correctByHand, keepRunning } from '../../repairs.ts'
@@ -33,8 +37,12 @@ export const sameVersionSameBody = defineCheck({
     logs: facts.cachedLogs,
     stored: facts.stored,
     fingerprints: facts.fingerprint,
+    register: facts.nodesConfiguration,
   },
-  absence: { spared: ['stored'], handled: ['nodesConfiguration', 'partitionTable', 'logs', 'fingerprints'] },
+  absence: {
+    spared: ['stored', 'register'],
+    handled: ['nodesConfiguration', 'partitionTable', 'logs', 'fingerprints'],
+  },
   messages: {
     'bodies-differ': {
       keepNodesRunning: true,
@@ -61,8 +69,10 @@ export const sameVersionSameBody = defineCheck({
         isCachedKey(target.id) ? 'of caches only its version is read' : 'nodes do not cache it',
       )
     const stored = look('stored')
+    const register = available('register').get(clusterSubject)
+    const incomplete = new Set(kind.key === 'nodes_config' ? listNodesThatDropFeatures(register) : [])
     const places = comparable([
-      ...available(kind.cache),
+      ...[...available(kind.cache)].filter(([node]) => !incomplete.has(node)),
       ...(stored.status === 'collected' && stored.value !== null ? [[theStore, stored.value] as const] : []),
     ])
     const byVersion = Map.groupBy(places, ({ version }) => version)
@@ -87,6 +97,12 @@ export const sameVersionSameBody = defineCheck({
     }
   },
 })
+
+/** Their copy of nodes_config lacks the features, which `consistency/features-kept` reports. The repair is to stop them. */
+const listNodesThatDropFeatures = (register: NodesConfiguration | undefined): readonly string[] => {
+  if (!register?.features?.length) return []
+  return nodesWithout(register, 'cluster-features').map(({ id }) => nodeKey(id))
+}
 
 /** Contents that can be compared. Version 0 is a placeholder that each node creates itself. */
 const comparable = (held: readonly (readonly [place: string, value: MetadataDigest])[]) =>
