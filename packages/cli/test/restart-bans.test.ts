@@ -220,7 +220,8 @@ describe('a medium finding that forbids restarts', () => {
   it('fails only `maintenance`', async () => {
     const commands = createCommands(damaged(), { enforceCustomChecks: true, failOn: 'critical' })
     expect((await commands.check('pre-deploy')).gate.exitCode).toBe(0)
-    const { gate } = await commands.check('maintenance')
+    const { gate, customChecks } = await commands.check('maintenance')
+    expect(customChecks?.notes.join()).not.toContain('acme/names-are-short')
     expect(gate.reasons).toMatchObject([{ rule: 'restarts-allowed', checks: ['acme/names-are-short'] }])
   })
 

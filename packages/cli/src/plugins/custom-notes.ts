@@ -45,6 +45,9 @@ const gapInGate = (check: Check, report: Report, prepared: Prepared, settings: S
   const asked = ofDeployment.find((one) => one.check === check)
   const planned = asked ?? ofCluster.find((one) => one.check === check)
   const findings = report.findings.filter((one) => one.check === check.id && couldCount(one))
+  // Such a finding stops the gate, whatever is selected and whatever its severity is.
+  const forbidsRestarts = report.findings.some((one) => one.check === check.id && one.keepNodesRunning)
+  if (forbidsRestarts && settings.gate === 'maintenance') return null
   if (planned === undefined)
     return {
       ...whyNotPlanned(check, prepared, settings),
