@@ -13,6 +13,10 @@ interface Action {
   readonly command?: string
 }
 
+/** The steps without the question whether a restart is safe. */
+export const listFixes = (actions: readonly Action[]): readonly Action[] =>
+  actions.filter(({ command }) => !command?.includes(' can-i restart '))
+
 /** Steps as one text, to search in. */
 export const stepsText = (actions: readonly Action[]): string =>
   actions.map(({ text, command = '' }) => `${text} ${command}`.trim()).join('\n')

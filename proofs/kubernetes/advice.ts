@@ -46,9 +46,10 @@ const stepsOf = async (stage: Stage, check: string, message: string): Promise<re
   return steps ?? []
 }
 
-/** Returns the commands without the namespace and the context. */
+/** Returns the `kubectl` commands without the namespace and the context. A question before a restart has to get a yes. */
 const runSteps = async (stage: Stage, steps: readonly Action[]): Promise<readonly string[]> => {
   const commands = steps.flatMap(({ command }) => command ?? [])
   for (const command of commands) await stage.shell(command)
-  return commands.map((command) => command.replace(` -n ${namespace} --context test`, ''))
+  const own = commands.filter((command) => command.startsWith('kubectl '))
+  return own.map((command) => command.replace(` -n ${namespace} --context test`, ''))
 }

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { followAdvice } from '../../src/advice.ts'
 import { eventually } from '../../src/eventually.ts'
 import { operatorOf } from '../../src/operator.ts'
-import { check, findingOf, preflight, problems, type Report } from '../../src/preflight.ts'
+import { check, findingOf, listFixes, preflight, problems, type Report } from '../../src/preflight.ts'
 import { stopAfterFailure } from '../../src/stop-after-failure.ts'
 
 let cluster: LocalCluster
@@ -101,8 +101,8 @@ describe('a single node with unusual settings', () => {
       await fetch(`${cluster.node('n1').ingressUrl}/Counter/${key}/add/send`, { method: 'POST' })
     const { details, actions } = await untilFound('services/deployments-answer')
     expect(details).toContain('n1 (N1) has a proxy')
-    expect(actions[0]?.text).toContain('NO_PROXY')
-    await followAdvice({ actions: actions.slice(0, 1) })
+    expect(listFixes(actions)[0]?.text).toContain('NO_PROXY')
+    await followAdvice({ actions: listFixes(actions).slice(0, 1) })
     await restart('n1', { env: { ...env, NO_PROXY: '127.0.0.1' } })
     await cluster.waitUntilServing({ settled: false })
     await call()
@@ -152,7 +152,7 @@ describe('nodes with a wrong name', () => {
     await copy.start({ env }).catch(() => undefined)
     const { details, actions } = await untilFound('health/log-storage-intact')
     expect(details).toContain(`last started at ${copy.address}`)
-    expect(actions[0]?.text).toContain('First stop that copy')
+    expect(listFixes(actions)[0]?.text).toContain('First stop that copy')
     await copy.untilGone()
     if (cluster.node('n3').running) await cluster.node('n3').kill()
     await ctl('nodes', 'set-storage-state', '--node', id, '--storage-state', 'read-write', '--force')
@@ -161,7 +161,8 @@ describe('nodes with a wrong name', () => {
   })
 
   it('advises restoring the name, and then removing the other entry', async () => {
-    const advice = async () => findingOf(await look(), 'health/advertised-address-reachable').actions[0]
+    const advice = async () =>
+      listFixes(findingOf(await look(), 'health/advertised-address-reachable').actions)[0]
     await restart('n3', { env: { RESTATE_NODE_NAME: 'other' } })
     await vi.waitFor(
       async () => expect((await advice())?.text).toContain('(RESTATE_NODE_NAME) to n3'),

@@ -11,6 +11,8 @@ export interface Action {
   readonly command?: string
   /** Whether it is an alternative or a last resort. The terminal output of `check` and `verify` shows it only with `-v`. */
   readonly optional?: boolean
+  /** Set if it only decides whether the next step is safe. Where there is room for one step, both are shown. */
+  readonly isPrecondition?: true
 }
 
 /** A step before its command is printed. A command that is a string is printed as it is. */
@@ -19,6 +21,8 @@ export interface ActionDraft {
   readonly command?: Command | string
   /** Whether it is an alternative or a last resort. The terminal output of `check` and `verify` shows it only with `-v`. */
   readonly optional?: boolean
+  /** Set if it only decides whether the next step is safe. */
+  readonly isPrecondition?: true
   /** What the text asks to do with the servers of nodes. In Kubernetes, reports add the `kubectl` commands for it. */
   readonly tasks?: readonly ServerTask[]
   /** The nodes of `tasks`: a placeholder such as `{node}`, or a node key. Default: the operator chooses. */
@@ -56,6 +60,7 @@ export const toAction = (step: ActionText): MarkedAction => {
   const words = {
     text: step.text,
     ...(step.optional === true && { optional: true }),
+    ...(step.isPrecondition && { isPrecondition: true as const }),
     ...(step.dangerous === true && { dangerous: true }),
   }
   const command = commandOf(step)

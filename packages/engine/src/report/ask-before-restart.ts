@@ -31,7 +31,7 @@ export const askBeforeRestart = (
     only === undefined
       ? 'Before you restart a node, ask whether that is safe. For <NODE>, use its name:'
       : `Before you restart ${nodeNames(snapshot.nodes)(only)}, ask whether that is safe:`
-  return [toAction({ text, command: preflight('can-i', 'restart', only ?? '<NODE>') })]
+  return [toAction({ text, command: preflight('can-i', 'restart', only ?? '<NODE>'), isPrecondition: true })]
 }
 
 /** The nodes in a state whose usual steps include a restart. */

@@ -45,7 +45,7 @@ export const findRestartBan = (
 
 /** What takes the place of steps that could stop or start a node. */
 export const insteadOfRestart = ({ finding }: RestartBan): Action => ({
-  text: `Do not stop or start any node yet. Solve the finding of ${finding.check} first, and then check again for the remaining steps.`,
+  text: `Keep all nodes running, and do not start a stopped one. Solve the finding of ${finding.check} first, and then check again for the remaining steps.`,
 })
 
 /** The first lines and the next steps of a report under a ban. The usual steps of a state can include a restart. */

@@ -1,5 +1,5 @@
 import { leadsWithOutage, shortAnswerOf, waiverText } from '@restate-preflight/reporters'
-import { counted, type Finding } from '@restate-preflight/core'
+import { type Action, counted, type Finding } from '@restate-preflight/core'
 import { actionText, isCounted, isHiddenByWaiver } from '@restate-preflight/core/host'
 import { outagesInReport, type Report } from '@restate-preflight/engine'
 import { namedHeadline } from '../summary.ts'
@@ -37,10 +37,11 @@ export const alertContentOf = (
   if (error !== undefined) sentences.push(`${error.message} (${error.code}).`)
   if (added.length > maxNew)
     sentences.push(`The report has ${counted(added.length - maxNew, 'more new finding')}.`)
-  const step =
-    (added.length > 0 ? added : findings).flatMap(({ actions }) => actions)[0] ??
-    error?.actions?.[0] ??
-    report.cluster.lifecycle.nextSteps[0]
+  const steps = [
+    ...(added.length > 0 ? added : findings).flatMap(({ actions }) => actions),
+    ...(error?.actions ?? []),
+    ...report.cluster.lifecycle.nextSteps,
+  ]
   return {
     verdict: report.verdict,
     answer:
@@ -50,20 +51,29 @@ export const alertContentOf = (
     effect: sentences.join(' '),
     findings: findings
       .slice(0, Math.min(Math.max(added.length, maxListed), maxNew))
-      .map(({ check, severity, summary, details, actions: [first] }, index) => ({
+      .map(({ check, severity, summary, details, actions }, index) => ({
         check,
         severity,
         summary,
         details: details.length > maxDetails ? `${details.slice(0, maxDetails).toWellFormed()}…` : details,
-        fix: first === undefined ? null : actionText(first),
+        fix: describeFirstFix(actions),
         isNew: index < added.length,
       })),
     waivers,
-    fix: report.gate.passed || step === undefined ? null : actionText(step),
+    fix: report.gate.passed ? null : describeFirstFix(steps),
     changedAt: report.run.endedAt,
     checkedAt: report.run.endedAt,
     run: report.run.id,
   }
+}
+
+const describeFirstFix = (steps: readonly Action[]): string | null => {
+  const [first] = steps
+  if (first === undefined) return null
+  return steps
+    .slice(0, first.isPrecondition ? 2 : 1)
+    .map(actionText)
+    .join(' ')
 }
 
 /** The headline of a report names its worst problem. If that is known, the new finding comes first. */
