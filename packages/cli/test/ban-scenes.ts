@@ -1,7 +1,7 @@
 import { defineCheck, definePlugin, facts, type MetadataDigest } from '@restate-preflight/core'
 import type { Ident, NodesConfiguration, Partition, Segment } from '@restate-preflight/core/model'
 import type { ClusterBuilder } from '@restate-preflight/testkit'
-import { cluster } from '../../kubernetes/test/guard-scenes.ts'
+import { cluster } from '@restate-preflight/kubernetes/test/guard-scenes'
 
 export { cluster }
 

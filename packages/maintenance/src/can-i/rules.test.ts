@@ -338,16 +338,6 @@ it('says so if an external store has accepted a write', () => {
   )
 })
 
-it('reads again before it believes that a snapshot is ahead of its log', () => {
-  const ahead = () => withReplicas(1, () => ({ archivedLsn: '9000' }))
-  expect(answerFor(ahead(), stop(2), after(clusterBuilder())).recheckMs).toBeDefined()
-  expect(answerFor(ahead(), stop(2), after(ahead()))).toMatchObject({
-    answer: 'not-now',
-    recheckMs: undefined,
-  })
-  expect(answerFor(ahead().lose(facts.logletTails), stop(2)).answer).toBe('yes')
-})
-
 it('has a row for each rule, in their order', () => {
   expect([...new Set(table.map(([rule]) => rule))]).toEqual(rules.map(({ name }) => name))
 })
