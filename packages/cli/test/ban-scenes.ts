@@ -50,7 +50,7 @@ export const tableAt = (version: number) => {
 
 export const swappedLogs = () => partitions(({ id }) => (id < 2 ? { logId: 1 - id } : {}), tableAt(6))
 
-/** Both rules are medium, and the profile `maintenance` selects neither. */
+/** All rules are medium, and the profile `maintenance` only selects the one with its tag. */
 export const acme = definePlugin('acme', [
   defineCheck({
     id: 'acme/names-are-short',
@@ -59,6 +59,19 @@ export const acme = definePlugin('acme', [
     messages: { long: { summary: 'The name is too long', keepNodesRunning: true } },
     run: ({ facts: { register }, report }) => {
       if (register.clusterName.length > 40) report('long', {})
+    },
+  }),
+  defineCheck({
+    id: 'acme/nodes-rested',
+    should: 'no node with a history is marked as tired',
+    per: 'node',
+    tags: ['maintenance'],
+    required: false,
+    facts: { history: facts.history, settings: facts.settings },
+    messages: { tired: { summary: 'A node is tired', keepNodesRunning: true } },
+    run: ({ facts: { history, settings }, report }) => {
+      if (history.lostContacts === 0 && settings['worker.snapshots.destination'] === 's3://b/tired')
+        report('tired', {})
     },
   }),
   defineCheck({
@@ -143,6 +156,13 @@ export const reasons: Readonly<Record<string, Reason>> = {
   ),
   'consistency/versions-never-fall key-gone': hidden(() => cluster().set(facts.stored, null, 'pp_epoch_2')),
   'acme/names-are-short long': seen(() => register({ clusterName: 'x'.repeat(41) })),
+  'acme/nodes-rested tired': hidden(() =>
+    cluster().change(
+      facts.settings,
+      (own) => ({ ...own, 'worker.snapshots.destination': 's3://b/tired' }),
+      'N2',
+    ),
+  ),
   'acme/destination-kept moved': hidden(() =>
     cluster().change(
       facts.settings,

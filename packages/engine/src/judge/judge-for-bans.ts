@@ -13,8 +13,13 @@ export const judgeWithBans = (
   if (isOnlyForBans === true) return evaluate(compared ?? snapshot).map(keepOnlyBans)
   const own = evaluate(snapshot)
   if (compared === undefined) return own
-  const bans = new Map(evaluate(compared).map((one) => [one.target.id, listBans(one)]))
-  return own.map((judgement) => addBans(judgement, bans.get(judgement.target.id) ?? []))
+  const banned = evaluate(compared).filter((judgement) => listBans(judgement).length > 0)
+  if (banned.length === 0) return own
+  // Without the history, a check can have one result for all of its targets.
+  const byTarget = new Map(own.map((judgement) => [judgement.target.id, judgement]))
+  for (const judgement of banned)
+    byTarget.set(judgement.target.id, joinBans(judgement, byTarget.get(judgement.target.id)))
+  return [...byTarget.values()]
 }
 
 const keepOnlyBans = (judgement: Judgement): Judgement => {
@@ -24,10 +29,11 @@ const keepOnlyBans = (judgement: Judgement): Judgement => {
   return { target, outcome: drafts.length === 0 ? { kind: 'pass' } : { ...outcome, drafts } }
 }
 
-const addBans = (judgement: Judgement, bans: readonly FindingDraft[]): Judgement => {
-  if (bans.length === 0) return judgement
-  const others = listDrafts(judgement).filter((own) => !bans.some(({ message }) => message === own.message))
-  return { target: judgement.target, outcome: { kind: 'finding', drafts: [...bans, ...others] } }
+const joinBans = (compared: Judgement, own: Judgement | undefined): Judgement => {
+  const bans = listBans(compared)
+  const isOther = (draft: FindingDraft): boolean => !bans.some(({ message }) => message === draft.message)
+  const others = own === undefined ? [] : listDrafts(own).filter(isOther)
+  return { target: compared.target, outcome: { kind: 'finding', drafts: [...bans, ...others] } }
 }
 
 const listBans = (judgement: Judgement): readonly FindingDraft[] =>
