@@ -136,6 +136,23 @@ describe.skipIf(noKubernetes !== undefined)('two guards behind the API server of
     await restart(0)
   })
 
+  it('compare with the history that their configuration names', async () => {
+    const config = join(folder, 'history.yaml')
+    await writeFile(config, 'plugins: [./compared.mjs]\nhistory: { file: audits.db }')
+    await writeFile(
+      join(folder, 'compared.mjs'),
+      `import { defineCheck, definePlugin, facts } from 'restate-preflight'
+      export default definePlugin('acme', [defineCheck({ id: 'acme/unaudited', should: 'no audit was recorded', phase: 'compared', settleMs: 0,
+        facts: { earlier: facts.earlierSnapshot }, messages: { seen: { summary: 'An audit was recorded', keepNodesRunning: true } },
+        run: ({ report }) => report('seen', {}) })])`,
+    )
+    await restart(0, '--config', config)
+    expect(await dryRun(1)).toMatch(/Yes: .*Not compared with the history: There is no history at /s)
+    await preflight(['check', '--record', '--config', config, '-s', restate.addresses.join()])
+    await expect(dryRun(1)).rejects.toThrow(/No: .*An audit was recorded.*accept=check:acme\/unaudited/)
+    await restart(0)
+  })
+
   it('do nothing for another caller, and follow a new path at once', async () => {
     const before = restate.asked()
     expect(await askDirectly(ports[0] ?? 0, authority.cert, namespace, 'restate-1')).toMatch(
