@@ -15,7 +15,8 @@ export const servicesKept = defineCheck({
   phase: 'compared',
   facts: { earlier: facts.earlierSnapshot, services: facts.services, invocations: facts.invocations },
   absence: { handled: ['earlier'] },
-  settleMs: 0,
+  // An admin node that restarts lists no services for a moment.
+  settleMs: 2_000,
   messages: {
     gone: {
       canExpire: true,
