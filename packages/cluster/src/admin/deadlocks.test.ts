@@ -12,9 +12,9 @@ const queued = (caller: string, id: string, holder: string, name = 'add'): WaitR
   service: 'Cart',
   handler: name,
   queued: 10,
-  since: '2026-01-01T00:00:00Z',
-  now: '2026-01-01T00:01:00',
 })
+
+const idleSeconds = new Map(Object.entries({ a: 60, b: 30, c: 600, s: 600 }))
 
 it.each<readonly [string, number, readonly WaitRow[]]>([
   ['a call to the own key', 1, [queued('a', 'x', 'a')]],
@@ -28,7 +28,7 @@ it.each<readonly [string, number, readonly WaitRow[]]>([
   ['a chain of keys', 0, [queued('a', 'x', 'b'), queued('b', 'y', 'c')]],
   ['a shared handler that calls its key', 0, [queued('a', 'x', 'a', 'view'), queued('a', 'x', 'b')]],
 ])('counts the deadlocked keys for %s', (_, count, rows) => {
-  expect(deadlocksIn(inCycles(rows, services))).toMatchObject(
+  expect(deadlocksIn(inCycles(rows, services), idleSeconds)).toMatchObject(
     count === 0 ? [] : [{ count, queued: count * 10, oldestSeconds: 60 }],
   )
 })

@@ -14,8 +14,14 @@ interface HolderRow {
   readonly service: string
   readonly handler: string
   readonly deployment?: string
-  readonly since: string
   readonly queued: number
+}
+
+/** A row of `queries.callees`. */
+interface CallerRow {
+  readonly caller: string
+  readonly callees?: readonly string[]
+  readonly since: string
   readonly now: string
 }
 
@@ -37,13 +43,15 @@ export const readDeadlocks = async (
     isComplete ? Infinity : batchSize,
   )
   const callees = new Set<string>()
-  for (let from = 0; from < callers.length; from += batchSize)
-    for (const { id } of await query<{ readonly id: string }>(
-      queries.callees(callers.slice(from, from + batchSize)),
-    ))
-      callees.add(id)
+  const idleSeconds = new Map<string, number>()
+  for (let from = 0; from < callers.length; from += batchSize) {
+    for (const row of await query<CallerRow>(queries.callees(callers.slice(from, from + batchSize)))) {
+      idleSeconds.set(row.caller, secondsSince(row.since, row.now))
+      for (const id of row.callees ?? []) callees.add(id)
+    }
+  }
   const awaited = suspects.filter(({ id }) => callees.has(id))
-  return deadlocksIn(inCycles(awaited, services))
+  return deadlocksIn(inCycles(awaited, services), idleSeconds)
 }
 
 /** The rows whose calls are part of a cycle, if each caller waits for its call, and each queued call for the holder of its key. */
@@ -64,8 +72,11 @@ export const inCycles = (rows: readonly WaitRow[], services: readonly Service[])
   }
 }
 
-/** The holders of keys in these rows, by handler and deployment. */
-export const deadlocksIn = (rows: readonly WaitRow[]): readonly DeadlockedCalls[] => {
+/** The holders of keys in these rows, by handler and deployment. `idleSeconds` has the time since each caller made progress. */
+export const deadlocksIn = (
+  rows: readonly WaitRow[],
+  idleSeconds: ReadonlyMap<string, number>,
+): readonly DeadlockedCalls[] => {
   const holders = new Map(
     rows.flatMap((row) => (row.holder === undefined ? [] : [[row.holder, row] as const])),
   )
@@ -77,7 +88,7 @@ export const deadlocksIn = (rows: readonly WaitRow[]): readonly DeadlockedCalls[
       deployment,
       count: group.length,
       example: holder,
-      oldestSeconds: Math.max(...group.map(({ since, now }) => secondsSince(since, now))),
+      oldestSeconds: Math.max(...group.map((row) => idleSeconds.get(row.holder) ?? 0)),
       queued: group.reduce((sum, { queued }) => sum + queued, 0),
       ids: group.map((row) => row.holder),
     })),

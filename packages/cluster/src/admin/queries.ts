@@ -45,14 +45,13 @@ export const queries = {
   waits: (limit: number, sample?: Sample): string => `-- restate-preflight: waits
     WITH open AS (SELECT * FROM sys_invocation_status WHERE ${amongOpen(sample)}), started AS (
       SELECT id, target_service_name AS service, target_service_key AS key, target_handler_name AS handler,
-        pinned_deployment_id AS deployment, modified_at
+        pinned_deployment_id AS deployment
       FROM open WHERE status IN ('invoked', 'suspended', 'paused')
     ), queues AS (
       SELECT target_service_name AS service, target_service_key AS key, count(*) AS queued
       FROM open WHERE status = 'inboxed' GROUP BY 1, 2
     )
-    SELECT i.id, i.invoked_by_id AS caller, h.id AS holder, h.service, h.handler, h.deployment,
-      h.modified_at AS since, q.queued, now() AS now
+    SELECT i.id, i.invoked_by_id AS caller, h.id AS holder, h.service, h.handler, h.deployment, q.queued
     FROM open i
     JOIN started c ON c.id = i.invoked_by_id
     LEFT JOIN started h ON i.status = 'inboxed' AND h.service = i.target_service_name AND h.key = i.target_service_key
@@ -60,10 +59,14 @@ export const queries = {
     WHERE i.status IN ('inboxed', 'invoked', 'suspended', 'paused')
     ORDER BY h.id IS NULL, i.created_at ${limit === Infinity ? '' : `LIMIT ${limit}`}`,
 
-  /** The calls that these invocations have made and can wait for, unlike one-way calls. */
+  /**
+   * The calls that these invocations have made and can wait for, unlike one-way calls, and their last progress. Only the journal shows
+   * that time, because a suspension renews `modified_at`.
+   */
   callees: (ids: readonly string[]): string => `-- restate-preflight: callees
-    SELECT regexp_match(entry_lite_json, '"invocation_id":"(\\w+)"')[1] AS id FROM sys_journal
-    WHERE id IN (${ids.map(sqlText).join(', ')}) AND entry_type = 'Command: Call'`,
+    SELECT id AS caller, max(appended_at) AS since, now() AS now,
+      array_agg(regexp_match(entry_lite_json, '"invocation_id":"(\\w+)"')[1]) FILTER (WHERE entry_type = 'Command: Call') AS callees
+    FROM sys_journal WHERE id IN (${ids.map(sqlText).join(', ')}) GROUP BY 1`,
 } as const
 
 /** The seconds from a time of the server until its `now()`, which has no time zone. Negative for a time in the future. */

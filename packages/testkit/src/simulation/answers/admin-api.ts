@@ -129,6 +129,7 @@ export const adminRows = (
         ...columnsOf(calls),
         id: `${holder}c`,
         caller: holder,
+        callees: [`${holder}c`],
         holder,
         since: ago(calls.oldestSeconds),
         queued,
