@@ -76,6 +76,10 @@ export const explaining = (
   severity: causes.length > 0 ? 'high' : 'medium',
 })
 
+/** Whether a cause that holds up this many calls may stand for an outage. A call that was stuck all along must not hide a bad release. */
+export const mayExplain = (heldUp: number, { release, calls }: HandlerOutage): boolean =>
+  release === null || 2 * heldUp >= calls
+
 /** The outages of these services in which calls stand still. */
 export const standstillsOf = (
   { outages }: Lifecycle,
@@ -85,14 +89,16 @@ export const standstillsOf = (
     ({ because, service }) => because === 'unmoved' && services.includes(service),
   )
 
-/** A sentence with its trailing space if the failures began with or before the latest deployment; otherwise empty. */
-export const beginningOf = (outages: readonly HandlerOutage[]): string => {
+/** A sentence with its trailing space if the failures began with or before the latest deployment; otherwise empty. It names a service that is not among `known`. */
+export const beginningOf = (outages: readonly HandlerOutage[], known = servicesOf(outages)): string => {
   if (outages.length > 0 && outages.every(({ isOlderThanDeployment }) => isOlderThanDeployment))
     return 'It began before the latest registration, and no successes have ended it. '
-  const release = outages.find((outage) => outage.release !== null)?.release
-  return release == null
-    ? ''
-    : `It began with revision ${release.revision}, which was registered ${elapsed(release.ageSeconds * 1_000)} ago. `
+  const released = outages.filter((outage) => outage.release !== null)
+  const first = released.find(({ service }) => known.includes(service)) ?? released[0]
+  if (first?.release == null) return ''
+  const { revision, ageSeconds } = first.release
+  const owner = known.includes(first.service) ? '' : ` of ${first.service}`
+  return `It began with revision ${revision}${owner}, which was registered ${elapsed(ageSeconds * 1_000)} ago. `
 }
 
 /** The outages of handlers that have lasted long enough to count. */

@@ -1,4 +1,7 @@
 import { pluginTester } from '@restate-preflight/testkit/vitest'
+import { deadlockKeys, fillSlots, removeHandler, withRelease } from '../test/locked-keys.ts'
 import plugin from './plugin.ts'
 
-pluginTester(plugin)
+pluginTester(plugin, {
+  snapshots: [deadlockKeys(withRelease), fillSlots(withRelease), removeHandler(withRelease)],
+})

@@ -2,6 +2,7 @@ import { facts } from '@restate-preflight/core'
 import type { InvocationCounts } from '@restate-preflight/core/model'
 import { handlerOutcomes, invocations, openCalls, outcomes, unmovedCalls } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
+import { beginning, fillSlots, withRelease } from '../../../test/locked-keys.ts'
 import { changing, now, succeededAgo, withCart } from '../../../test/with-services.ts'
 import { callsStart } from './calls-start.ts'
 
@@ -33,6 +34,11 @@ checkTester(callsStart, {
     },
   ],
   finds: [
+    {
+      name: 'calls of a release that hang in all slots',
+      snapshot: fillSlots(withRelease),
+      findings: [{ message: 'none-start', severity: 'high', data: { beginning } }],
+    },
     {
       name: 'an early outage, without the calls that have just begun to sleep',
       snapshot: withCart()

@@ -11,6 +11,7 @@ import {
   servicesOf,
   standstillsOf,
 } from '../../calls.ts'
+import { findWayBack, rollbackFacts } from '../../rollback.ts'
 import { asOptional, type Chosen, chosen, stepToKill } from '../../steps.ts'
 
 const inspect = {
@@ -22,7 +23,7 @@ const ifIntended =
 
 const texts = {
   details:
-    '{holders} {holders|has|have} {running} running, without progress for up to {idle}. {deployments|Deployment|Deployments}: {deployments}. Waiting: {services}.',
+    '{beginning}{holders} {holders|has|have} {running} running, without progress for up to {idle}. {deployments|Deployment|Deployments}: {deployments}. Waiting: {services}.',
   impact: '{waiting} for a free slot, the oldest for {age}.',
   fix: [inspect, ifIntended],
 } as const
@@ -36,9 +37,9 @@ export const callsStart = defineCheck({
     withoutSlot: facts.callsWithoutSlot,
     stalled: facts.stalledCalls,
     invocations: facts.invocations,
-    services: facts.services,
+    ...rollbackFacts,
   },
-  absence: { spared: ['stalled'] },
+  absence: { spared: ['stalled', 'deployments', 'api'] },
   options: {
     maxSeconds: secondsOption(
       'how long a call may wait for a slot that a call without progress holds, in seconds',
@@ -55,7 +56,9 @@ export const callsStart = defineCheck({
       summary: 'Some calls do not start, because calls of {holders} hang in their slots',
     },
   },
-  run({ facts: { withoutSlot, invocations, services }, lifecycle, look, options, report }) {
+  run(context) {
+    const { lifecycle, look, options, report } = context
+    const { withoutSlot, invocations, services } = context.facts
     const causes = standstillsOf(lifecycle, servicesOf(withoutSlot))
     // An outage does not wait for this limit.
     const maxSeconds = Math.min(options.maxSeconds, ...causes.map(({ seconds }) => seconds))
@@ -84,9 +87,14 @@ export const callsStart = defineCheck({
             noteOnPause,
             stepToKill('If no fix is possible', calls),
           ]
+    // A service that only waits for the slots is not to blame, even if it has just been released.
+    const outages = standstillsOf(lifecycle, servicesOf(hanging))
+    const wayBack = findWayBack({ outages, culprits: hanging }, context)
+    const fix = calls === null ? texts.fix : [...asOptional([inspect]), ...steps, ...asOptional([ifIntended])]
     report(
       isStandstill ? 'none-start' : 'some-wait',
       {
+        beginning: wayBack.beginning,
         example: largest.example,
         holders: servicesOf(hanging),
         running: counted(countOf(hanging), 'call'),
@@ -100,7 +108,7 @@ export const callsStart = defineCheck({
       },
       {
         magnitude: countOf(withoutSlot),
-        fix: calls === null ? texts.fix : [...asOptional([inspect]), ...steps, ...asOptional([ifIntended])],
+        fix: [...fix, ...asOptional(wayBack.steps)],
         ...explaining(standstillsOf(lifecycle, servicesOf([...withoutSlot, ...hanging]))),
         ...(isStandstill && { severity: 'high' }),
       },

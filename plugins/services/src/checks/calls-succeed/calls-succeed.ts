@@ -2,13 +2,13 @@ import { type ActionText, type CheckContext, defineCheck } from '@restate-prefli
 import { defaultOutageLimit, elapsed, type HandlerOutage } from '@restate-preflight/core/helpers'
 import type { CallPosition, FailingCalls } from '@restate-preflight/core/model'
 import {
-  beginningOf,
   callsThat,
   countOf,
   exampleOf,
   explaining,
   findingsBy,
   handlerKey,
+  mayExplain,
   oldestOf,
   secondsOption,
 } from '../../calls.ts'
@@ -21,11 +21,12 @@ import {
   handlerOutagesOf,
   waitingCount,
 } from '../../failures.ts'
-import { asOptional, noteOnPins, stepsForMismatch, stepsForServerBug, versionOf } from '../../steps.ts'
+import { findWayBack } from '../../rollback.ts'
+import { asOptional, noteOnPins, stepsForMismatch, stepsForServerBug } from '../../steps.ts'
 import { earlierPins, stepsForOldHangs } from './earlier-calls.ts'
+import { findFailingHolders, stepsForHolders } from './key-holders.ts'
 import { messages } from './messages.ts'
 import { remedyAt, stepForFirstPolls, stepsToEndHangs } from './remedies.ts'
-import { stepsToRollBack } from './rollback.ts'
 import { pausedCalls, retriedCalls, stepToResume, waitingCalls } from './single-calls.ts'
 
 const messageFor = ({ because, share, isSlow }: HandlerOutage) => {
@@ -73,7 +74,8 @@ type Context = CheckContext<typeof repairFacts, typeof messages, typeof options>
 const maxOfEach = 33
 
 /** One finding for the handlers of a service that fail in the same way. */
-const reportOutages = (shows: readonly HandlerOutage[], { facts, look, report }: Context): void => {
+const reportOutages = (shows: readonly HandlerOutage[], context: Context): void => {
+  const { facts, look, report } = context
   const [first] = shows
   if (first === undefined) return
   const { service } = first
@@ -88,13 +90,15 @@ const reportOutages = (shows: readonly HandlerOutage[], { facts, look, report }:
   )
   const paused = failing.filter(({ status }) => status === 'paused')
   const resume = stepToResume('Then resume', paused, facts)
-  const isReleased = shows.some(({ release }) => release !== null)
+  const holders = findFailingHolders(first, context)
+  const wayBack = findWayBack({ outages: shows, culprits: holders, failing: facts.failing }, context)
+  const isReleased = wayBack.steps.length > 0
   const [usual, moves] = [
-    withRemedy(messages[message].fix, first.position),
+    withRemedy(messages[message].fix, first.position, holders),
     stepsForOldHangs(shows, facts, look('api')),
   ]
   const steps = [
-    ...stepsForServerBug(failing, look('api')),
+    ...stepsForServerBug([...failing, ...holders], look('api')),
     ...moves,
     ...(moves.length > 0
       ? asOptional(usual)
@@ -102,10 +106,8 @@ const reportOutages = (shows: readonly HandlerOutage[], { facts, look, report }:
         ? [...usual.slice(0, 1), ...asOptional(usual.slice(1))]
         : usual),
     ...stepForFirstPolls(failing, look('outcomes')),
-    ...stepsForMismatch(failing, facts),
-    ...(isReleased
-      ? [...stepsToRollBack(shows, facts, versionOf(look('api'))), ...asOptional(resume)]
-      : [...noteOnPins(failing), ...resume]),
+    ...stepsForMismatch([...failing, ...holders], facts),
+    ...(isReleased ? [...wayBack.steps, ...asOptional(resume)] : [...noteOnPins(failing), ...resume]),
     ...stepsToEndHangs(shows, facts),
   ]
   report(
@@ -116,7 +118,7 @@ const reportOutages = (shows: readonly HandlerOutage[], { facts, look, report }:
       deployments:
         first.isOlderThanDeployment === true ? earlierPins(shows, facts) : (first.deployment ?? 'none'),
       seen: first.seen.replace(/[\s.:]+$/, ''),
-      beginning: beginningOf(shows),
+      beginning: wayBack.beginning,
       waiting: callsThat(count, 'waits', 'wait'),
       share: `${shows.reduce((sum, { share, calls }) => sum + (share?.failed ?? calls), 0)} of ${shows.reduce((sum, { share }) => sum + (share?.calls ?? 0), 0)} calls`,
       ended: callsThat(count, 'has', 'have'),
@@ -136,13 +138,16 @@ const reportOutages = (shows: readonly HandlerOutage[], { facts, look, report }:
 const withRemedy = (
   steps: readonly ActionText[],
   position: CallPosition | undefined,
+  holders: readonly FailingCalls[],
 ): readonly ActionText[] => {
-  const remedy = remedyAt(position)
+  const remedy = holders.length > 0 ? stepsForHolders(holders) : remedyAt(position)
   return remedy.length === 0 ? steps : [...remedy, ...asOptional(steps.slice(0, 1)), ...steps.slice(1)]
 }
 
 /** Calls that are blocked for `maxSeconds`, or paused, have findings with more exact advice. */
-const reportDoubts = ({ facts, lifecycle: { doubts = [] }, options, report }: Context): void => {
+const reportDoubts = (context: Context): void => {
+  const { facts, lifecycle, options, report } = context
+  const { doubts = [] } = lifecycle
   const left = doubts.filter(
     ({ state, seconds }) =>
       state !== 'paused' && !(['retrying', 'unstarted'].includes(state) && seconds >= options.maxSeconds),
@@ -178,6 +183,7 @@ const reportDoubts = ({ facts, lifecycle: { doubts = [] }, options, report }: Co
           ...withRemedy(
             messages[first.because].fix,
             first.because === 'left-hanging' ? undefined : first.position,
+            findFailingHolders(first, context),
           ),
           ...stepsToEndHangs(all, facts),
         ],
@@ -186,10 +192,9 @@ const reportDoubts = ({ facts, lifecycle: { doubts = [] }, options, report }: Co
 }
 
 /** The calls that are paused or keep failing while their handler works. */
-const reportSingleCalls = (
-  outages: readonly HandlerOutage[],
-  { facts, lifecycle: { polling = [] }, options, look, report }: Context,
-): void => {
+const reportSingleCalls = (outages: readonly HandlerOutage[], context: Context): void => {
+  const { facts, lifecycle, options, look, report } = context
+  const { polling = [] } = lifecycle
   const { failing, services } = facts
   const retried = Map.groupBy(outages.filter(isRetried), ({ deployment }) => deployment)
   const older = outages.filter((outage) => isRetried(outage) && outage.isOlderThanDeployment === true)
@@ -213,16 +218,22 @@ const reportSingleCalls = (
   for (const { all, first } of groups.slice(0, maxOfEach)) {
     const { service } = first
     const message = messageIdOf(first)
-    const { count, isUpperBound, fix: steps } = callsFor[message](all, facts, api, options.maxSeconds)
-    const fix = [...stepsForServerBug(all, api), ...steps]
     const queued = waitingCount(all, services) - countOf(all)
     // Other calls wait for the keys of these calls, or for their results.
     const causes = outages.filter(
       (outage) =>
         (older.includes(outage) && all.some((calls) => calls.reason !== null && isAmong(calls, [outage]))) ||
         (outage.because === 'unmoved' &&
-          ((outage.service === service && queued > 0) || outage.awaited?.includes(service) === true)),
+          ((outage.service === service && queued > 0 && mayExplain(countOf(all) + queued, outage)) ||
+            outage.awaited?.includes(service) === true)),
     )
+    // A release is not to blame for a pause by an operator, or for an error that is over.
+    const culprits = message === 'next-attempt' ? [] : all.filter(({ reason }) => reason !== null)
+    const dated = causes.filter(({ release }) => release === null || culprits.length > 0)
+    const { beginning, steps: stepsBack } = findWayBack({ outages: dated, culprits, failing }, context)
+    const advice = { api, stepsBack, maxSeconds: options.maxSeconds }
+    const { count, isUpperBound, fix: steps } = callsFor[message](all, facts, advice)
+    const fix = [...stepsForServerBug(all, api), ...steps]
     const [one, many] = verbs[message]
     report(
       message,
@@ -233,7 +244,7 @@ const reportSingleCalls = (
         handlers: all.map(({ handler }) => handler),
         deployments: all.map((calls) => deploymentOf(calls, services)),
         error: errorOf(all),
-        beginning: beginningOf(causes.filter(({ release }) => release === null)),
+        beginning,
         change:
           first.failedOn === undefined
             ? 'Other calls have succeeded since the last error.'

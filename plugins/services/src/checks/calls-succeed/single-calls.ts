@@ -23,11 +23,19 @@ export interface SingleCalls {
   readonly fix: readonly ActionText[]
 }
 
+/** What the advice depends on, besides the calls. */
+interface Circumstances {
+  readonly api: Fact<AdminApi>
+  /** The rollback, if the calls cause an outage that began with a release. */
+  readonly stepsBack: readonly ActionText[]
+  readonly maxSeconds: number
+}
+
 /** For paused calls of one service. */
 export const pausedCalls = (
   all: readonly FailingCalls[],
   facts: FailureFacts,
-  api: Fact<AdminApi>,
+  { api, stepsBack }: Circumstances,
 ): SingleCalls => {
   const earlier = all.filter((calls) => isOnEarlierDeployment(calls, facts))
   const current = all.filter((calls) => !earlier.includes(calls))
@@ -42,8 +50,12 @@ export const pausedCalls = (
             text: 'An operator has paused the calls. Make sure that the reason for the pause is over:',
           },
       ...stepsForMismatch(all, facts),
-      ...noteOnPins(current),
-      ...stepToResume('Then resume', current, facts),
+      ...(stepsBack.length > 0
+        ? [
+            ...stepsBack,
+            ...asOptional(stepToResume('If you have fixed the release instead, resume', current, facts)),
+          ]
+        : [...noteOnPins(current), ...stepToResume('Then resume', current, facts)]),
       ...(earlier.length === 0 ? [] : stepsToLatest(earlier, chosenFailing(earlier, facts), facts, api)),
       ...asOptional(stepToResume('If you have fixed the earlier deployment instead, resume', earlier, facts)),
       stepToKill(hopeless, chosenFailing(all, facts)),
@@ -55,8 +67,7 @@ export const pausedCalls = (
 export const retriedCalls = (
   all: readonly FailingCalls[],
   facts: FailureFacts,
-  api: Fact<AdminApi>,
-  maxSeconds: number,
+  { api, stepsBack, maxSeconds }: Circumstances,
 ): SingleCalls => {
   const earlier = all.filter((calls) => isOnEarlierDeployment(calls, facts))
   const current = all.filter((calls) => !earlier.includes(calls))
@@ -73,7 +84,8 @@ export const retriedCalls = (
     fix: [
       { ...inspect, optional: earlier.length > 0 },
       ...stepsForMismatch(all, facts),
-      ...(current.length === 0 ? [] : [...noteOnPins(current), stepToKill(hopeless, lasting)]),
+      ...(stepsBack.length > 0 ? stepsBack : noteOnPins(current)),
+      ...(current.length === 0 ? [] : [stepToKill(hopeless, lasting)]),
       ...(earlier.length === 0
         ? []
         : [...stepsToLatest(earlier, left, facts, api), stepToKill('Otherwise', left)]),

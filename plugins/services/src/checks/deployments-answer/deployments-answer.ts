@@ -2,12 +2,12 @@ import { type CheckContext, defineCheck, preflight } from '@restate-preflight/co
 import { elapsed, type HandlerOutage } from '@restate-preflight/core/helpers'
 import type { FailingCalls } from '@restate-preflight/core/model'
 import {
-  beginningOf,
   callsThat,
   countOf,
   exampleOf,
   explaining,
   findingsBy,
+  mayExplain,
   oldestOf,
   secondsOption,
   servicesOf,
@@ -22,6 +22,7 @@ import {
   handlerOutagesOf,
   waitingCount,
 } from '../../failures.ts'
+import { findWayBack } from '../../rollback.ts'
 import { asOptional, chosenFailing, noteOnPins, stepsToLatest, stepToKill } from '../../steps.ts'
 
 const texts = {
@@ -104,15 +105,16 @@ export const deploymentsAnswer = defineCheck({
     for (const { all, first } of findingsBy(failed, keyOf)) {
       const [key, message] = [deploymentOf(first, services), messageIdOf(first)]
       const waiting = waitingCount(all, services)
-      const causes = outages.filter(({ service, handler, deployment, because, isOlderThanDeployment }) =>
-        all.some(
+      const causes = outages.filter((outage) => {
+        const { service, handler, deployment, because, isOlderThanDeployment } = outage
+        return all.some(
           (calls) =>
             calls.service === service &&
             (because === 'unmoved'
-              ? deployment === key || waiting > countOf(all)
+              ? deployment === key || (waiting > countOf(all) && mayExplain(waiting, outage))
               : (deployment === key || isOlderThanDeployment === true) && calls.handler === handler),
-        ),
-      )
+        )
+      })
       const hasLasted = all.some(
         (calls) =>
           calls.oldestSeconds >= options.maxSeconds ||
@@ -122,6 +124,7 @@ export const deploymentsAnswer = defineCheck({
       if (causes.length === 0 && !hasLasted) continue
       const earlier = all.filter((calls) => isOnEarlierDeployment(calls, facts))
       const left = chosenFailing(earlier, facts)
+      const { beginning, steps } = findWayBack({ outages: causes, culprits: all, failing }, context)
       const fix = [
         ...(earlier.length < all.length
           ? messages[message].fix
@@ -129,6 +132,7 @@ export const deploymentsAnswer = defineCheck({
               'To let the calls continue where they are, restore this endpoint.',
               ...asOptional(messages[message].fix),
             ]),
+        ...asOptional(steps),
         ...(earlier.length === 0
           ? noteOnPins(all)
           : [...stepsToLatest(earlier, left, facts, api), stepToKill('If neither is possible', left)]),
@@ -141,7 +145,7 @@ export const deploymentsAnswer = defineCheck({
           ...exampleOf(first),
           uri: deployments.find(({ id }) => id === key)?.address ?? key,
           error: errorOf(all),
-          beginning: beginningOf(causes),
+          beginning,
           waiting: callsThat(waiting, 'waits', 'wait'),
           age: oldestOf(all),
         },
@@ -154,8 +158,9 @@ export const deploymentsAnswer = defineCheck({
 /** A single handler without an answer may hang in its own code. Several, with no success since, point to their endpoint. */
 const reportUnanswered = (
   outages: readonly HandlerOutage[],
-  { facts, report }: Pick<CheckContext<typeof repairFacts, typeof messages>, 'facts' | 'report'>,
+  context: Pick<CheckContext<typeof repairFacts, typeof messages>, 'facts' | 'look' | 'report'>,
 ): void => {
+  const { facts, report } = context
   const unanswered = Map.groupBy(
     outages.filter(({ isUnanswered }) => isUnanswered),
     ({ deployment }) => deployment,
@@ -171,17 +176,19 @@ const reportUnanswered = (
     )
       continue
     const count = causes.reduce((sum, { calls }) => sum + calls, 0)
+    const { beginning, steps } = findWayBack({ outages: causes, failing: facts.failing }, context)
+    const fix = [...messages['no-answer'].fix, ...asOptional(steps)]
     report(
       'no-answer',
       {
         services: servicesOf(causes),
         deployment: id,
         uri: address,
-        beginning: beginningOf(causes),
+        beginning,
         waiting: callsThat(count, 'waits', 'wait'),
         age: elapsed(Math.max(...ages) * 1_000),
       },
-      { key: id, magnitude: count, ...explaining(causes) },
+      { key: id, magnitude: count, fix, ...explaining(causes) },
     )
   }
 }

@@ -1,9 +1,12 @@
 import { defineCheck, facts } from '@restate-preflight/core'
 import { invokedStatuses, restate, stepsToMoveSafely } from '@restate-preflight/core/helpers'
 import {
+  beginningOf,
   callsThat,
+  countOf,
   explaining,
   findingsBy,
+  mayExplain,
   oldestOf,
   serviceNamed,
   servicesOf,
@@ -11,7 +14,8 @@ import {
 } from '../../calls.ts'
 import { chosen, haveSteps, stepToKill } from '../../steps.ts'
 
-const details = 'Deployment: {deployment}. Restate fails these calls with RT0011 when they continue.'
+const details =
+  '{beginning}Deployment: {deployment}. Restate fails these calls with RT0011 when they continue.'
 const impact = '{waiting}, the oldest for {age}. Calls to the same keys wait behind them.'
 const listThem = {
   text: 'List the calls:',
@@ -59,9 +63,19 @@ export const deploymentsRegistered = defineCheck({
       const toKeep = isGone(first.service)
         ? [register]
         : stepsToMoveSafely(calls.named, calls.query, undefined, calls.selection, haveSteps(all, services))
+      // The calls are pinned to a deployment that is gone, so a rollback would not end their outage.
+      const causes = standstillsOf(lifecycle, servicesOf(all)).filter((outage) => {
+        // Their queues are not known here, so their share of the calls that have started stands in.
+        const started = invocations.open.filter(
+          ({ service, status }) =>
+            service === outage.service && status !== 'pending' && status !== 'scheduled',
+        )
+        return mayExplain((outage.calls * count) / countOf(started), outage)
+      })
       report(
         isGone(first.service) ? 'service-removed' : 'removed',
         {
+          beginning: beginningOf(causes),
           services: servicesOf(all),
           deployment,
           calls: callsThat(count, 'still needs', 'still need'),
@@ -72,7 +86,7 @@ export const deploymentsRegistered = defineCheck({
           key: deployment,
           magnitude: count,
           fix: [listThem, ...toKeep, stepToKill('Otherwise', chosen(all, { places }))],
-          ...explaining(standstillsOf(lifecycle, servicesOf(all))),
+          ...explaining(causes),
           ...(isGone(first.service) && { severity: 'high' }),
         },
       )

@@ -2,6 +2,7 @@ import { facts } from '@restate-preflight/core'
 import type { OpenCalls } from '@restate-preflight/core/model'
 import { invocations, openCalls } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
+import { beginning, removeHandler, withRelease } from '../../../test/locked-keys.ts'
 import { withCart } from '../../../test/with-services.ts'
 import { handlersExist } from './handlers-exist.ts'
 
@@ -21,6 +22,11 @@ checkTester(handlersExist, {
     },
   ],
   finds: [
+    {
+      name: 'a release that has removed a handler in use',
+      snapshot: removeHandler(withRelease),
+      findings: [{ message: 'missing', severity: 'high', data: { beginning } }],
+    },
     {
       name: 'calls before they are due',
       snapshot: withOpen(scheduled),

@@ -10,7 +10,8 @@ import {
   oldestOf,
   serviceNamed,
 } from '../../calls.ts'
-import { chosen, stepToKill } from '../../steps.ts'
+import { findWayBack, rollbackFacts } from '../../rollback.ts'
+import { asOptional, chosen, stepToKill } from '../../steps.ts'
 
 const listThem = {
   text: 'List the calls:',
@@ -23,12 +24,13 @@ export const handlersExist = defineCheck({
   id: 'services/handlers-exist',
   should: 'every waiting call has a handler in the latest deployment of its service',
   tags: ['services'],
-  facts: { invocations: facts.invocations, services: facts.services },
+  facts: { invocations: facts.invocations, ...rollbackFacts },
+  absence: { spared: ['deployments', 'api'] },
   messages: {
     missing: {
       summary: '{service}/{handler} no longer exists, but {calls} it',
       details:
-        'Latest deployment: {deployment}. Restate fails these calls with {code}, and then pauses them.',
+        '{beginning}Latest deployment: {deployment}. Restate fails these calls with {code}, and then pauses them.',
       impact: '{waiting}, the oldest for {age}. Calls to the same keys wait behind them.',
       fix: [listThem, register],
     },
@@ -39,7 +41,9 @@ export const handlersExist = defineCheck({
       fix: [listThem, register],
     },
   },
-  run({ facts: { invocations, services }, lifecycle, report }) {
+  run(context) {
+    const { lifecycle, report } = context
+    const { invocations, services } = context.facts
     // A running call is on the deployment that was the latest when it started, even if it is not pinned yet.
     const orphans = invocations.open.filter(
       (calls) =>
@@ -69,17 +73,19 @@ export const handlersExist = defineCheck({
         const causes = lastingHandlerOutages(lifecycle.outages).filter(
           (outage) => outage.service === service && outage.handler === handler,
         )
+        const { beginning, steps } = findWayBack({ outages: causes, culprits: all }, context)
         const fix = [
           listThem,
           {
             text: 'Register a version that has the handler, then resume the calls that have failed:',
             command: changeCalls('resume', { ...counted, statuses: failed }),
           },
+          ...asOptional(steps),
           stepToKill('Otherwise', chosen(all, { ...counted, statuses: [...failed, 'pending', 'scheduled'] })),
         ]
         report(
           'missing',
-          { ...data, calls, waiting, age: oldestOf(all) },
+          { ...data, beginning, calls, waiting, age: oldestOf(all) },
           { key, magnitude: count, fix, ...explaining(causes) },
         )
       }

@@ -1,5 +1,6 @@
 import { facts } from '@restate-preflight/core'
 import { checkTester } from '@restate-preflight/testkit/vitest'
+import { beginning, deadlockKeys, withRelease } from '../../../test/locked-keys.ts'
 import { withCart } from '../../../test/with-services.ts'
 import { noDeadlocks } from './no-deadlocks.ts'
 
@@ -23,6 +24,11 @@ checkTester(noDeadlocks, {
     { name: 'a wait that a timeout may end', snapshot: deadlockedFor(10) },
   ],
   finds: [
+    {
+      name: 'a release that deadlocks',
+      snapshot: deadlockKeys(withRelease),
+      findings: [{ message: 'deadlock', severity: 'high', data: { beginning } }],
+    },
     {
       name: 'calls that wait for their own keys',
       snapshot: deadlockedFor(60),

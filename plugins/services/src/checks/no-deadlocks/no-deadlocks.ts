@@ -5,10 +5,13 @@ import {
   explaining,
   findingsBy,
   handlerKey,
+  mayExplain,
   oldestOf,
   secondsOption,
   standstillsOf,
 } from '../../calls.ts'
+import { findWayBack, rollbackFacts } from '../../rollback.ts'
+import { asOptional } from '../../steps.ts'
 
 const change = 'Change the handler, so that it sends a one-way message or calls a shared handler.'
 
@@ -17,7 +20,8 @@ export const noDeadlocks = defineCheck({
   should: 'no call waits for a key that it locks itself',
   tags: ['services'],
   settleMs: 0,
-  facts: { deadlocked: facts.deadlockedCalls },
+  facts: { deadlocked: facts.deadlockedCalls, ...rollbackFacts },
+  absence: { spared: ['deployments', 'services', 'api'] },
   options: {
     maxSeconds: secondsOption(
       'how long a call may wait for its own key, for example with a timeout, in seconds',
@@ -27,12 +31,13 @@ export const noDeadlocks = defineCheck({
     deadlock: {
       summary: '{service}/{handler} is deadlocked on {keys}',
       details:
-        'The handler locks its key and waits for a call that needs the same key. {deployments|Deployment|Deployments}: {deployments}.',
+        '{beginning}The handler locks its key and waits for a call that needs the same key. {deployments|Deployment|Deployments}: {deployments}.',
       impact: '{waiting}, the oldest for {age}.',
       fix: [change],
     },
   },
-  run({ facts, lifecycle, options, report }) {
+  run(context) {
+    const { facts, lifecycle, options, report } = context
     const lasting = facts.deadlocked.filter(
       ({ service, oldestSeconds }) =>
         oldestSeconds >= options.maxSeconds || standstillsOf(lifecycle, [service]).length > 0,
@@ -43,9 +48,12 @@ export const noDeadlocks = defineCheck({
         text: `Cancel ${agree(count, 'the call that locks its key', `the ${count} calls that lock their keys`)}. Then run this check again, because the next call of a key can do the same:`,
         command: changeCalls('cancel', selectionOf(all, { places: all, deadlocked: true })),
       }
+      const causes = standstillsOf(lifecycle, [first.service]).filter((one) => mayExplain(waiting, one))
+      const { beginning, steps } = findWayBack({ outages: causes, culprits: all }, context)
       report(
         'deadlock',
         {
+          beginning,
           service: first.service,
           handler: first.handler,
           keys: counted(count, 'key'),
@@ -56,8 +64,8 @@ export const noDeadlocks = defineCheck({
         {
           key,
           magnitude: waiting,
-          fix: [cancel, change],
-          ...explaining(standstillsOf(lifecycle, [first.service])),
+          fix: [cancel, change, ...asOptional(steps)],
+          ...explaining(causes),
         },
       )
     }
