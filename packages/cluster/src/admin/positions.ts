@@ -12,7 +12,7 @@ import type { Query } from './query-budget.ts'
 /** The most calls that each read looks up, and the most keys whose state is measured. */
 const [maxExamples, maxKeys] = [50, 5]
 
-/** The groups with the positions of their examples. The oldest calls of each handler come first. Without an answer, the groups stay as they are. */
+/** The groups with the positions of their examples. The oldest and the newest calls of each handler come first. Without an answer, the groups stay as they are. */
 export const withPositions = async (
   groups: readonly CallGroup[],
   query: Query,
@@ -22,7 +22,9 @@ export const withPositions = async (
     .filter((group) => isOpen(group) && group.error === undefined && group.seconds >= freshSeconds)
     .sort((a, b) => b.seconds - a.seconds)
   const ids = [...Map.groupBy(lasting, (group) => `${handlerKey(group)} ${group.state}`).values()]
-    .flatMap((own) => own.map(({ example }, turn) => ({ example, turn })))
+    .flatMap((own) =>
+      own.map(({ example }, index) => ({ example, turn: Math.min(index, own.length - index - 0.5) })),
+    )
     .sort((a, b) => a.turn - b.turn)
     .flatMap(({ example }) => example ?? [])
   try {
@@ -81,6 +83,9 @@ interface CallRow extends Keyed {
   readonly last_step?: string
   /** The entries of the latest steps. */
   readonly steps?: readonly string[]
+  /** When these steps and the latest timers began, the newest first. */
+  readonly step_times?: readonly number[]
+  readonly sleep_times?: readonly number[]
   readonly now_ms: number
 }
 
@@ -107,7 +112,8 @@ const named = (kind: CallPosition['kind'], name: string | null | undefined): Cal
 const positionIn = (row: CallRow, key: KeyRow | undefined): CallPosition => {
   const { status, blocked_on: resource = 'lock' } = row
   if (status === 'paused') return { kind: 'pause' }
-  if (status === 'suspended' || row.in_flight === true) return positionInJournal(row)
+  if (status === 'suspended' || row.in_flight === true)
+    return { ...positionInJournal(row), ...findLastRound(row) }
   if (waitsForKey(row))
     return {
       ...named('key', row.key),
@@ -146,10 +152,24 @@ const positionInJournal = (row: CallRow): CallPosition => {
   return status === 'suspended' ? { kind: 'signal' } : inCode
 }
 
+const minRounds = 3
+
 /** The last step, if the call has taken it at least three times. */
 const repeatedStep = ({ steps = [] }: CallRow): string | undefined => {
   const names = steps.map((entry) => commandsIn([entry]).Run?.name)
-  return names.filter((name) => name === names[0]).length >= 3 ? names[0] : undefined
+  return names.filter((name) => name === names[0]).length >= minRounds ? names[0] : undefined
+}
+
+/** A round lasts from one beginning of a step that repeats to the next. A loop without such a step has its timers. */
+const findLastRound = (row: CallRow): Pick<CallPosition, 'lastRound'> => {
+  const { steps = [], step_times: stepTimes = [], sleep_times: sleepTimes = [], now_ms: nowMs } = row
+  const name = repeatedStep(row)
+  const times = name
+    ? stepTimes.filter((_, index) => commandsIn(steps.slice(index, index + 1)).Run?.name === name)
+    : sleepTimes
+  const [endMs, startMs] = times
+  if (times.length < minRounds || endMs === undefined || startMs === undefined) return {}
+  return { lastRound: { seconds: (endMs - startMs) / 1_000, ageSeconds: (nowMs - startMs) / 1_000 } }
 }
 
 /** The first command of each kind. */
@@ -166,18 +186,20 @@ const positionsQuery = (ids: readonly string[], hasScheduler: boolean): string =
   const wanted = `id IN (${ids.map(sqlText).join(', ')})`
   return `-- restate-preflight: positions
     WITH entries AS (
-      SELECT id, index, entry_type, entry_lite_json AS entry,
+      SELECT id, index, entry_type, entry_lite_json AS entry, CAST(appended_at AS BIGINT) AS appended,
         count(*) OVER (PARTITION BY id, regexp_match(entry_lite_json, '${completion.source}')[1]) = 1 AS is_alone
       FROM sys_journal WHERE ${wanted}
     ), journals AS (
       SELECT id AS owner, last_value(entry ORDER BY index) AS last_entry,
         regexp_match(last_value(entry ORDER BY index) FILTER (WHERE entry_type = 'Command: Run'), '"name":"([^"\\\\]*)')[1] AS last_step,
         array_slice(array_agg(entry ORDER BY index DESC) FILTER (WHERE entry_type = 'Command: Run'), 1, 10) AS steps,
+        array_slice(array_agg(appended ORDER BY index DESC) FILTER (WHERE entry_type = 'Command: Run'), 1, 10) AS step_times,
+        array_slice(array_agg(appended ORDER BY index DESC) FILTER (WHERE entry_type = 'Command: Sleep'), 1, ${minRounds}) AS sleep_times,
         array_slice(array_agg(entry ORDER BY index DESC) FILTER (WHERE is_alone AND entry ~ '^."Command":."(Run|Sleep|Call|GetPromise|AttachInvocation)"'), 1, 10) AS pending
       FROM entries GROUP BY 1
     )
     SELECT c.id, c.status, in_flight, target_service_name AS service, left(target_service_key, 100) AS key,
-      CAST(c.partition_key AS VARCHAR) AS partition_key, last_entry, last_step, steps, pending, CAST(now() AS BIGINT) / 1000000 AS now_ms
+      CAST(c.partition_key AS VARCHAR) AS partition_key, last_entry, last_step, steps, step_times, sleep_times, pending, CAST(now() AS BIGINT) / 1000000 AS now_ms
       ${hasScheduler ? ', coalesce(suspended_waiting_future_json, last_awaiting_on_future_json) AS future, blocked_on, blocked_on_json' : ''}
     FROM (SELECT * FROM sys_invocation_status WHERE ${wanted} AND status <> 'completed') c
     LEFT JOIN sys_invocation_state s ON s.id = c.id LEFT JOIN journals ON owner = c.id

@@ -14,6 +14,8 @@ export interface CallPosition {
   readonly thrownAt?: readonly string[] | undefined
   /** For `timer`, the time until it fires. */
   readonly dueSeconds?: number | undefined
+  /** Set if the call has begun the same step, or a timer, at least three times: how long its last complete round took, and how long ago it began. */
+  readonly lastRound?: { readonly seconds: number; readonly ageSeconds: number } | undefined
   /** For `limit`, its kind as Restate's scheduler names it. */
   readonly resource?: string | undefined
   /** For `key`, the ID of the call that holds it. For `call`, the ID of that call. */

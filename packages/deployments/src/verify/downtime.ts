@@ -48,8 +48,14 @@ export const findDowntime = (
   const limits = new Map(verdicts.map((one) => [handlerKey(one), one.lateSeconds]))
   const isLate = (group: CallGroup): boolean =>
     group.seconds - (group.timerSeconds ?? 0) >= (limits.get(handlerKey(group)) ?? Infinity)
+  const usualWaits = new Set(verdicts.flatMap((one) => one.usualWaits).flatMap(({ groups }) => groups))
+  // A restart interrupts a wait for a signal, but does not explain one that is usual, or was late before.
+  const waitsAnyway = (group: CallGroup): boolean =>
+    usualWaits.has(group) ||
+    (group.position?.kind === 'signal' && isLate({ ...group, seconds: group.seconds - waitedAgo(group) }))
   const isDelayed = (group: CallGroup): boolean =>
     isLate(group) &&
+    !waitsAnyway(group) &&
     (!isOpen(group) ||
       (wasRetried(group) && group.error === undefined) ||
       (group.state === 'running' && group.deployment === null))

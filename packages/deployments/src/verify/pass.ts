@@ -7,6 +7,7 @@ import {
   handlerKey,
   type HandlerVerdict,
   isOpen,
+  positionText,
   thresholds,
 } from '@restate-preflight/core/host'
 import { handlerNames } from '../calls-text.ts'
@@ -58,6 +59,7 @@ export const passed = (evidence: ReleaseEvidence): Ruling => {
       ...describeSlowdowns(evidence),
       ...refusalNotes(evidence),
       ...evidence.verdicts.flatMap((own) => timerNotes(own, evidence)),
+      ...evidence.verdicts.flatMap(describeUsualWaits),
       ...(staleAge === null ? rolloutNotes(snapshot, release, verdicts, aloneSeconds) : []),
     ],
     steps: [
@@ -119,4 +121,17 @@ const timerNotes = (own: HandlerVerdict, { forSeconds }: ReleaseEvidence): reado
   return [
     `${counted(count, 'call')} to ${handlerKey(own)} ${agree(count, 'waits', 'wait')} for a timer of ${elapsed(seconds * 1_000)}. The code after it was not verified.`,
   ]
+}
+
+const describeUsualWaits = (own: HandlerVerdict): readonly string[] => {
+  const notes: string[] = []
+  for (const { name, before, after } of own.usualWaits) {
+    if (after.failed === 0) continue
+    const calls = `${after.failed} of ${counted(after.calls, 'call')} to ${handlerKey(own)}`
+    const wait = positionText({ kind: 'signal', name: name || undefined }, own.service, after.failed)
+    notes.push(
+      `${calls} ${wait}, as ${before.failed} of ${before.calls} earlier calls do. The code after it was not verified.`,
+    )
+  }
+  return notes
 }

@@ -50,10 +50,12 @@ const expectsMoreCalls = (own: HandlerVerdict, evidence: ReleaseEvidence): boole
   const expected = Math.floor((countOf(lastMinute) * graceSeconds) / 60)
   // A smoke test lowers the number of calls for a pass, which must not cut short the comparison of a busy handler.
   const wanted = Math.min(expected, callsOfEach, smoke === undefined ? minCalls : Infinity)
+  // A restart at a fixed address also repeats the earlier calls that wait.
+  const arrived = countOf(groups.filter((group) => startedAgo(group).oldest <= releaseSeconds))
   return (
     watchedSeconds(own, evidence) < graceSeconds &&
     expected >= limits.calls &&
-    ownCallsOf(own, aloneSeconds) < wanted
+    Math.min(ownCallsOf(own, aloneSeconds), arrived) < wanted
   )
 }
 

@@ -5,7 +5,7 @@ import { thresholds } from './thresholds.ts'
 
 /**
  * What has become of a call.
- * - `ok`: it has succeeded or ended with an expected code in time, or reached the wait that its handler usually has.
+ * - `ok`: it has succeeded or ended with an expected code in time, reached the wait that its handler usually has, or runs an endless loop.
  * - `open`: it is not known yet.
  * - `failed`, `refused`: it has ended with a server error, or with a code from 400 to 499.
  * - `deferred`: it has ended with a code that asks to try again later.

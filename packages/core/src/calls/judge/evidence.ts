@@ -23,6 +23,8 @@ export interface HandlerCalls {
   readonly isServiceDown: boolean
   /** The kinds of queues that have nothing to wait for. */
   readonly stuckStates: readonly CallGroup['state'][]
+  /** The groups that count as good calls, although they are late. */
+  readonly excused?: readonly CallGroup[]
 }
 
 /** The same calls with their results. */

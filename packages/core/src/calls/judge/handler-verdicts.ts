@@ -13,6 +13,7 @@ import { limitsFor } from './limits.ts'
 import { pollingCalls } from './polling.ts'
 import { countOf, hasSucceeded, isOpen } from './series.ts'
 import { thresholds } from './thresholds.ts'
+import { clearBlame, excuseWaits, findUsualWaits, type UsualWait } from './usual-waits.ts'
 
 /** The verdict on a handler, with the calls that it rests on. */
 export interface HandlerVerdict extends CallVerdict, HandlerCalls {
@@ -22,6 +23,8 @@ export interface HandlerVerdict extends CallVerdict, HandlerCalls {
   readonly inherited: readonly CallGroup[]
   /** The open calls that are not going to end, also those of earlier releases. */
   readonly hanging: readonly CallGroup[]
+  /** The waits for signals that the previous revision has too. */
+  readonly usualWaits: readonly UsualWait[]
 }
 
 /** Judges each handler with calls. With `tested`, the verdicts are about that code, and otherwise about what callers experience. */
@@ -104,11 +107,15 @@ export const handlerVerdicts = (
       const inherited = own.filter(
         (group) => isInherited(group, release) && (isOpen(group) || !isOlder(group)),
       )
+      const judged = judge(handler)
+      const usualWaits = findUsualWaits(judged)
+      const fair = tested === undefined ? clearBlame(judged, usualWaits) : excuseWaits(judged, usualWaits)
       const verdict = {
         service,
         handler,
         inherited,
-        ...withLeftovers(judge(handler), own, tested !== undefined),
+        usualWaits,
+        ...withLeftovers(fair, own, tested !== undefined),
       }
       const isQueued = verdict.rule === 'inherited-queue'
       const successes = countOf(own.filter((group) => hasSucceeded(group) && !isOlder(group)))
@@ -130,7 +137,7 @@ const withLeftovers = (
   verdict: HandlerCalls & CallVerdict,
   all: readonly CallGroup[],
   isTested: boolean,
-): Omit<HandlerVerdict, 'service' | 'handler' | 'inherited'> => {
+): Omit<HandlerVerdict, 'service' | 'handler' | 'inherited' | 'usualWaits'> => {
   const { trouble, doubt } = verdict
   if (!worksOffQueue(all, verdict)) {
     const hanging = findHangs(verdict)

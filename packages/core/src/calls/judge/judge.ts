@@ -11,16 +11,17 @@
  */
 
 import type { CallGroup } from '../../model/index.ts'
-import { changedAgo } from './ages.ts'
+import { changedAgo, startedAgo } from './ages.ts'
 import type { Baseline } from './baseline.ts'
 import { type CallResult, classify } from './classify.ts'
 import { type CallDoubt, findDoubt } from './doubts.ts'
+import { findWorkingLoops } from './endless-loops.ts'
 import { type ClassifiedCalls, gatherEvidence, type HandlerCalls, undecidedSeconds } from './evidence.ts'
 import { learnExpectations } from './expectations.ts'
 import { usualLongCalls } from './long-calls.ts'
 import { ongoingShares } from './recovery.ts'
 import type { JudgeRule } from './rules.ts'
-import { countOf, countOlder, type Slice } from './series.ts'
+import { countOf, countOlder, isOpen, type Slice } from './series.ts'
 import { findTrouble, type Trouble } from './troubles.ts'
 
 /** How a handler does. Without a trouble or a doubt, it is fine if `provenCalls` is above 0, and otherwise it was not seen. */
@@ -44,7 +45,11 @@ export const judgeCalls = (calls: HandlerCalls): CallVerdict => {
   const isOwn = (group: CallGroup): boolean => changedAgo(group).oldest <= releaseSeconds
   const settled = groups.filter((group) => results.get(group) !== 'open')
   const pendingSeconds = undecidedSeconds(having('open', 'retried').filter(isOwn), classified)
-  const provenCalls = countOlder(settled.filter(isOwn), 'started', pendingSeconds)
+  // A restart or a suspension changes a call that was left waiting, but shows nothing about the release.
+  const isLeftLate = (group: CallGroup): boolean =>
+    isOpen(group) && results.get(group) === 'late' && startedAgo(group).newest > releaseSeconds
+  const proven = settled.filter((group) => isOwn(group) && !isLeftLate(group))
+  const provenCalls = countOlder(proven, 'started', pendingSeconds)
 
   const evidence =
     limits.isOff || having('ok').length === groups.length ? undefined : gatherEvidence(classified)
@@ -71,10 +76,11 @@ export const judgeCalls = (calls: HandlerCalls): CallVerdict => {
 }
 
 const classifyAll = (calls: HandlerCalls): ClassifiedCalls => {
-  const { groups, limits, releaseSeconds, stuckStates } = calls
+  const { groups, limits, releaseSeconds, stuckStates, excused = [] } = calls
   const expected = learnExpectations(groups, limits, releaseSeconds, calls)
   const results = new Map(groups.map((group) => [group, classify(group, expected, stuckStates)]))
-  for (const group of usualLongCalls(calls, results, expected.usualSeconds)) results.set(group, 'ok')
+  const long = usualLongCalls(calls, results, expected.usualSeconds)
+  for (const group of [...long, ...findWorkingLoops(calls, results), ...excused]) results.set(group, 'ok')
   const having = (...wanted: readonly CallResult[]) =>
     groups.filter((group) => wanted.includes(results.get(group) ?? 'open'))
   return { ...calls, ...expected, results, having }
