@@ -103,6 +103,11 @@ const proofs = {
 }
 
 const benchmarks = {
+  'can-i': {
+    about: 'measures what the history adds to the time of `can-i restart`',
+    needs: ['cli'],
+    command: `${source} bench/can-i.ts`,
+  },
   check: {
     about:
       'compares the time of `check` with the same reads by the tools of Restate (needs hyperfine and curl)',

@@ -283,7 +283,12 @@ it('does not complete an upgrade whose last node has crashed on the new version'
 })
 
 it('says that a log with three copies needs its dead node back, and calls continue with it', async () => {
-  const { cluster, witness } = await startWithCounters({}, { logReplication: 3 })
+  const { cluster, witness } = await startWithCounters({}, { logReplication: 3, partitionReplication: 3 })
+  const { ctl, idOf } = operatorOf(() => cluster)
+  // Only the sequencer knows which of the last records are committed, and it follows the leader.
+  await ctl('partitions', 'leadership', 'pin', '--node', await idOf('n3'), '0-3')
+  const findOthers = `select partition_id from partition_state where effective_mode = 'Leader' and plain_node_id <> '${await idOf('n3')}'`
+  await expect.poll(() => cluster.sql(findOthers), eventually).toEqual([])
   await cluster.waitUntilServing()
   const stop = new AbortController()
   const call = async (key: number): Promise<void> => {
