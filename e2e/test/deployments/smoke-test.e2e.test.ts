@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import {
   type Developer,
   developerAt,
@@ -7,7 +8,7 @@ import {
 } from '@restate-preflight/local-cluster'
 import { type Context, service, TerminalError } from '@restatedev/restate-sdk'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { preflight } from '../../src/preflight.ts'
+import { fixture, preflight } from '../../src/preflight.ts'
 
 const resources = new AsyncDisposableStack()
 let node: LocalNode
@@ -140,4 +141,12 @@ it('takes a deployment after --, even if a program has its name', async () => {
       rule: 'too-few-calls',
       run: { minCalls: 20 },
     })
+})
+
+it('does not start the command after a signal', async () => {
+  const env = { NODE_OPTIONS: `--require ${fixture('signal-at.cjs')}`, SIGNAL_AT: 'finding .*touch' }
+  const trace = fixture('smoke-test-ran')
+  const args = ['verify', await release('Late'), '--admin-url', node.adminUrl, '--', 'touch', trace]
+  const { exitCode } = await preflight(args, { env })
+  expect([exitCode, existsSync(trace)]).toEqual([143, false])
 })

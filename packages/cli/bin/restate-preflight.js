@@ -4,6 +4,9 @@ import module from 'node:module'
 import { homedir } from 'node:os'
 import { isAbsolute, join } from 'node:path'
 
+// Process 1 loses a signal that has no listener. With one, the signal waits until the program takes it.
+if (process.pid === 1) for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {})
+
 const [major, minor] = process.versions.node.split('.').map(Number)
 if (major < 22 && !(major === 20 && minor >= 19)) {
   console.error(`✗ RP1041 restate-preflight needs Node.js 20.19, 22 or later; this is ${process.versions.node}.

@@ -7,6 +7,7 @@ import { runCommandLine } from './compat/command-line.ts'
 import { withRestateFlags } from './flags/restate-flags.ts'
 import { exitOnUncaughtErrors, reportEarlyExit } from './running/unexpected-end.ts'
 import { describeError, exitCodeFor } from './running/errors.ts'
+import { cancellingSignals, deliverSignals, exitOnUnhandledSignals } from './running/signals.ts'
 import { provideApi } from './plugins/provide-api.ts'
 import { supportTypeScriptFiles } from './plugins/typescript-files.ts'
 import { keepStreamErrors, outputFailure } from './output/standard-streams.ts'
@@ -15,6 +16,9 @@ import { standardStreams } from './output/streams.ts'
 /** Runs a command line. It never throws: errors are reported on stderr and in the exit code. */
 export const main = async (typed: readonly string[]): Promise<void> => {
   const argv = withRestateFlags(typed)
+  // SIGHUP does not cancel a service: it makes `serve` load its configuration again.
+  const isService = argv[0] === 'serve' || argv[0] === 'guard'
+  exitOnUnhandledSignals(isService ? ['SIGINT', 'SIGTERM'] : cancellingSignals)
   // With NODE_ENV=test, which is common in CI, oclif would search for TypeScript sources and show a warning.
   settings.enableAutoTranspile = false
   // By default, Node.js gives up on the first address of a host after 250 ms, which is too short for a distant host or a lost packet.
@@ -22,7 +26,7 @@ export const main = async (typed: readonly string[]): Promise<void> => {
   provideApi()
   supportTypeScriptFiles()
   keepStreamErrors()
-  exitOnUncaughtErrors(argv)
+  const ignoreLaterErrors = exitOnUncaughtErrors(argv)
   const hasEnded = reportEarlyExit(argv)
   // With the manifest, oclif does not need to search for it.
   const root = { root: join(import.meta.dirname, '..'), pjson: manifest as Interfaces.PJSON }
@@ -40,5 +44,7 @@ export const main = async (typed: readonly string[]): Promise<void> => {
   }
   const unwritten = await outputFailure()
   if (unwritten !== undefined) fail(unwritten)
+  ignoreLaterErrors()
+  await deliverSignals()
   hasEnded()
 }

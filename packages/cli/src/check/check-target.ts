@@ -1,6 +1,7 @@
 import type { LoadedConfig, Settings } from '@restate-preflight/config'
 import { abortCause, type Report, type RunResult, signalExitCode } from '@restate-preflight/engine'
 import { type RunFlags, startRun } from '../running/command-run.ts'
+import { deliverSignals } from '../running/signals.ts'
 import { checkCluster, type CheckClusterInput } from './check-cluster.ts'
 import { waiversOf } from './prepare.ts'
 
@@ -40,11 +41,20 @@ export const checkTarget = async (settings: Settings, request: CheckRequest): Pr
     signal,
     progress,
   })
-  return { report: run.completed(wait === undefined ? report : withInterruption(report, signal)), recording }
+  await deliverSignals()
+  return { report: run.completed(withInterruption(report, signal)), recording }
 }
 
-/** If the user interrupts the wait, the gate does not pass, and the exit code shows the signal. */
+/** After a signal, the gate does not pass, even if the report is complete. The exit code shows the signal. */
 const withInterruption = (report: Report, signal: AbortSignal): Report => {
-  const exitCode = signalExitCode(abortCause(signal))
-  return exitCode === null ? report : { ...report, gate: { ...report.gate, passed: false, exitCode } }
+  const cause = abortCause(signal)
+  const exitCode = signalExitCode(cause)
+  if (cause === null || exitCode === null) return report
+  if (!report.gate.passed) return { ...report, gate: { ...report.gate, exitCode } }
+  const name = 'run-complete'
+  const reasons = [{ rule: name, checks: [], text: `the run received ${cause}` }, ...report.gate.reasons]
+  const rules = report.gate.rules.map((rule) =>
+    rule.name === name ? { ...rule, actual: cause, held: false } : rule,
+  )
+  return { ...report, gate: { passed: false, exitCode, reasons, rules } }
 }

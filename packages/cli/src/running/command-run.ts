@@ -1,7 +1,9 @@
 import type { Settings } from '@restate-preflight/config'
 import type { Snapshot } from '@restate-preflight/core'
+import { abortCause, signalExitCode } from '@restate-preflight/engine'
 import type { ClusterFlags } from '../flags/cluster-flags.ts'
 import { interruptible } from './interruption.ts'
+import { type NotStarted, runCommand, type RunOptions } from './run-command.ts'
 import { type Output, writeReport } from '../output/outputs.ts'
 import type { Prepared } from '../check/prepare.ts'
 import { type Progress, showProgress } from '../output/progress.ts'
@@ -21,6 +23,8 @@ export interface CommandRun extends Disposable {
    * @throws PreflightError RP1001, RP1008, or RP1201 to RP1204.
    */
   open(): Promise<OpenSource>
+  /** Runs a command as a step of this run, unless the run is interrupted. Any signal during the command interrupts the run. */
+  runStep(command: readonly string[], options: RunOptions): Promise<number | NotStarted>
   /** A copy of a report whose advice reaches the same cluster. A report that does not name its addresses needs `snapshot`. */
   completed<Report extends object>(report: Report, snapshot?: Snapshot): Report
   /** Clears the progress, completes the advice, sets the exit code, and writes the report. */
@@ -68,6 +72,11 @@ export const startRun = (flags: RunFlags, settings: Settings, start: Start): Com
     signal: interruption.signal,
     progress,
     open: () => openSource(settings, flags.from, progress, prepared?.collectors ?? []),
+    runStep: async (command, options) => {
+      // While a command runs, SIGHUP does not end this process.
+      using _hangUp = interruption.includeHangUp()
+      return await runCommand(command, { ...options, unless: interruption.signal })
+    },
     completed,
     finish: (report, { outputs, exitCode, pretty, snapshot }) => {
       progress.done()
@@ -78,6 +87,9 @@ export const startRun = (flags: RunFlags, settings: Settings, start: Start): Com
     },
     [Symbol.dispose]: () => {
       progress.done()
+      // The signal may have arrived after the result. A script must not go on all the same.
+      const interrupted = signalExitCode(abortCause(interruption.signal))
+      if (interrupted !== null) process.exitCode ||= interrupted
       interruption[Symbol.dispose]()
     },
   }

@@ -8,9 +8,7 @@
 import { spawn } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isatty } from 'node:tty'
-
-/** Equal signals within this time count as one, because wrappers such as npx and `timeout` repeat what the group has received. */
-export const repeatedSignalMs = 250
+import { cancellingSignals, handleSignals, repeatedSignalMs } from './signals.ts'
 
 /** Until it is disposed, signals do not end this process. */
 interface Forwarding extends AsyncDisposable {
@@ -21,8 +19,6 @@ interface Command {
   readonly pid?: number | undefined
   kill(signal: NodeJS.Signals): unknown
 }
-
-const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 /** Forwards the signals that the command has not received itself. */
 export const forwardSignals = (): Forwarding => {
@@ -39,18 +35,18 @@ export const forwardSignals = (): Forwarding => {
   const onSignal = (signal: NodeJS.Signals): void => {
     if (!pending.has(signal)) pending.set(signal, forward(signal))
   }
-  for (const signal of signals) process.on(signal, onSignal)
+  const handling = handleSignals(cancellingSignals, onSignal)
   return {
     to: (started) => {
       command = started
       // A witness that is older than the command could report a signal that the command has missed.
-      for (const signal of signals) witnesses.set(signal, startWitness(signal))
+      for (const signal of cancellingSignals) witnesses.set(signal, startWitness(signal))
     },
     [Symbol.asyncDispose]: async () => {
       // A repeated signal must not replace the exit code of the command.
       await Promise.all(pending.values())
       await Promise.all([...witnesses.values()].map((witness) => witness.end()))
-      for (const signal of signals) process.off(signal, onSignal)
+      handling[Symbol.dispose]()
     },
   }
 }
@@ -64,7 +60,9 @@ const witnessTimeoutMs = 2_000
 
 /** The witness ends with its input, so it cannot outlive this process. */
 const startWitness = (signal: NodeJS.Signals): Witness => {
-  const ignored = signals.filter((other) => other !== signal).map((other) => other.slice('SIG'.length))
+  const ignored = cancellingSignals
+    .filter((other) => other !== signal)
+    .map((other) => other.slice('SIG'.length))
   const child = spawn('/bin/sh', ['-c', `trap '' ${ignored.join(' ')}; read line`], {
     stdio: ['pipe', 'ignore', 'ignore'],
     env: {},

@@ -1,10 +1,12 @@
 import type { AbortCause } from '@restate-preflight/core/host'
 import { signalExitCode } from '@restate-preflight/engine'
-import { repeatedSignalMs } from './forward-signals.ts'
 import { isCommandRunning } from './run-command.ts'
+import { handleSignals, repeatedSignalMs } from './signals.ts'
 
 export interface Interruption extends Disposable {
   readonly signal: AbortSignal
+  /** Until the result is disposed, SIGHUP counts as SIGTERM. */
+  includeHangUp(): Disposable
 }
 
 /**
@@ -24,10 +26,8 @@ export const interruptible = (timeoutMs?: number): Interruption => {
     const exitCode = signalExitCode(cause)
     if (exitCode !== null) process.exit(exitCode)
   }
-  const onInterrupt = () => abort('SIGINT')
-  const onTerminate = () => abort('SIGTERM')
-  process.on('SIGINT', onInterrupt)
-  process.on('SIGTERM', onTerminate)
+  const onSignal = (signal: NodeJS.Signals): void => abort(signal === 'SIGINT' ? 'SIGINT' : 'SIGTERM')
+  const handling = handleSignals(['SIGINT', 'SIGTERM'], onSignal)
   let timer: NodeJS.Timeout | undefined
   const endsAtMs = runTimeMs() + (timeoutMs ?? Infinity)
   const watchTime = (): void => {
@@ -38,10 +38,10 @@ export const interruptible = (timeoutMs?: number): Interruption => {
   if (timeoutMs !== undefined) timer = setTimeout(watchTime, timeoutMs)
   return {
     signal: controller.signal,
+    includeHangUp: () => handleSignals(['SIGHUP'], onSignal),
     [Symbol.dispose]: () => {
       clearTimeout(timer)
-      process.off('SIGINT', onInterrupt)
-      process.off('SIGTERM', onTerminate)
+      handling[Symbol.dispose]()
     },
   }
 }

@@ -1,14 +1,16 @@
 import { existsSync } from 'node:fs'
-import { constants } from 'node:os'
 import { isatty } from 'node:tty'
 import { isProgramMissing } from '@restate-preflight/core/host'
 import { findProgram } from './find-program.ts'
 import { forwardSignals } from './forward-signals.ts'
+import { cancellingSignals, deliverSignals, exitCodeAfter, handleSignals } from './signals.ts'
 
 /** The reason why a command could not start, with the exit code that a shell would return. */
 export interface NotStarted {
   readonly exitCode: number
   readonly reason: string
+  /** Set if a signal has arrived before the start. */
+  readonly isCancelled?: true
 }
 
 /** Options for running a command. */
@@ -16,6 +18,8 @@ export interface RunOptions {
   readonly shell?: boolean
   /** Added to the environment variables of this process. */
   readonly env?: NodeJS.ProcessEnv
+  /** The signal of the run. If it has fired, the command does not start. */
+  readonly unless?: AbortSignal
   /**
    * Runs the command as a part of a longer run: it gets no input from a terminal, and prints to stderr, so that stdout has only the report. When this
    * signal fires, it is ended with the processes that it has started. Signals are not forwarded as well.
@@ -36,16 +40,24 @@ export const isCommandRunning = (): boolean => running
 /**
  * Runs a command with the standard streams of this process, forwards signals to it, and returns its exit code, or 128 plus the number
  * of the signal that ended it. It only uses a shell if requested, because a shell has already parsed the words after `--`.
+ * After a signal, it starts nothing.
  */
 export const runCommand = async (
   [file = '', ...args]: readonly string[],
-  { shell = false, env = {}, until, input }: RunOptions = {},
+  { shell = false, env = {}, unless, until, input }: RunOptions = {},
 ): Promise<number | NotStarted> => {
+  const received: NodeJS.Signals[] = []
+  using _receiving = handleSignals(cancellingSignals, (signal) => received.push(signal))
   const { execa } = await import('execa')
-  // A signal can arrive before the command has started. From here on, signals do not end this process, so that the command is not
-  // left behind.
+  const line = shell ? replaceShell(file) : file
+  // Nothing may be awaited between this and the start.
+  await deliverSignals()
+  if (received[0] !== undefined)
+    return { exitCode: exitCodeAfter(received[0]), reason: `received ${received[0]}`, isCancelled: true }
+  if (unless?.aborted === true)
+    return { exitCode: exitCodeAfter('SIGTERM'), reason: 'was interrupted', isCancelled: true }
   await using forwarding = until === undefined ? forwardSignals() : undefined
-  const child = execa(shell ? replaceShell(file) : file, args, {
+  const child = execa(line, args, {
     stdio: 'inherit',
     reject: false,
     shell,
@@ -66,7 +78,7 @@ export const runCommand = async (
   const { exitCode, signal, code } = await child
   running = false
   if (exitCode !== undefined) return exitCode
-  if (signal !== undefined) return 128 + constants.signals[signal]
+  if (signal !== undefined) return exitCodeAfter(signal)
   return isProgramMissing(code, file, env['PATH'] ?? process.env['PATH'], existsSync)
     ? { exitCode: notFound, reason: 'command not found' }
     : { exitCode: notExecutable, reason: code === 'EACCES' ? 'permission denied' : (code ?? 'unknown error') }

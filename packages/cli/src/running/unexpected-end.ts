@@ -10,10 +10,12 @@ import { standardStreams } from '../output/streams.ts'
 /**
  * Ends the process with the exit code for internal errors after an uncaught exception. The default of Node.js, 1, would mean that the
  * checks failed. If the verdict is already known, its exit code is kept. If the gate has started a command, the process waits for it.
- * With custom plugins, `guard` and `serve` keep running.
+ * With custom plugins, `guard` and `serve` keep running. The returned function is called once the result is written: later errors are ignored.
  */
-export const exitOnUncaughtErrors = (argv: readonly string[]): void => {
+export const exitOnUncaughtErrors = (argv: readonly string[]): (() => void) => {
+  let hasResult = false
   const end = (error: unknown): void => {
+    if (hasResult) return
     const kind = strayErrors.add()
     if (kind !== 'repeated')
       process.stderr.write(describeError(explained(error), argv, standardStreams().stderr))
@@ -21,6 +23,9 @@ export const exitOnUncaughtErrors = (argv: readonly string[]): void => {
   }
   process.on('uncaughtException', end)
   process.on('unhandledRejection', end)
+  return () => {
+    hasResult = true
+  }
 }
 
 /** The errors of checks already name the check. */

@@ -1,8 +1,9 @@
 import { PreflightError } from '@restate-preflight/core'
 import { exitCodes, type Report } from '@restate-preflight/engine'
+import { printable } from '@restate-preflight/reporters/formats'
 import { standardStreams } from '../../output/streams.ts'
 import { describeError } from '../../running/errors.ts'
-import type { RunOptions } from '../../running/run-command.ts'
+import { type NotStarted, runCommand } from '../../running/run-command.ts'
 
 interface NextFlags {
   readonly 'on-fail'?: string | undefined
@@ -16,27 +17,26 @@ export const runNextCommand = async (
   flags: NextFlags,
 ): Promise<void> => {
   if (gate.passed) {
-    if (command.length > 0) process.exitCode = await run(command, flags)
+    if (command.length === 0) return
+    const ended = await runCommand(command)
+    if (typeof ended !== 'number') explainNotStarted(command[0] ?? '', ended, flags)
+    process.exitCode = typeof ended === 'number' ? ended : ended.exitCode
     return
   }
   const isInterrupted = gate.exitCode === exitCodes.interrupted || gate.exitCode === exitCodes.terminated
   if (flags['on-fail'] === undefined || isInterrupted) return
   const env = { RESTATE_PREFLIGHT_VERDICT: verdict, RESTATE_PREFLIGHT_EXIT_CODE: String(gate.exitCode) }
-  await run([flags['on-fail']], flags, { shell: true, env })
+  const ended = await runCommand([flags['on-fail']], { shell: true, env })
+  if (typeof ended === 'number') return
+  if (ended.isCancelled === true) process.exitCode = ended.exitCode
+  explainNotStarted(ended.isCancelled === true ? '--on-fail' : flags['on-fail'], ended, flags)
 }
 
-const run = async (
-  command: readonly string[],
-  flags: NextFlags,
-  options: RunOptions = {},
-): Promise<number> => {
-  const { runCommand } = await import('../../running/run-command.ts')
-  const ended = await runCommand(command, options)
-  if (typeof ended === 'number') return ended
-  const [file = ''] = command
-  const error = new PreflightError('RP1018', `${file} could not be started: ${ended.reason}`, {
-    target: file,
-  })
+const explainNotStarted = (name: string, { reason, isCancelled }: NotStarted, flags: NextFlags): void => {
+  if (isCancelled === true) {
+    process.stderr.write(`${printable(name)} was not run, because the gate ${reason}.\n`)
+    return
+  }
+  const error = new PreflightError('RP1018', `${name} could not be started: ${reason}`, { target: name })
   process.stderr.write(describeError(error, [], standardStreams(flags['no-color']).stderr))
-  return ended.exitCode
 }

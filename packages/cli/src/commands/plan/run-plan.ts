@@ -20,7 +20,6 @@ import {
 import { printable } from '@restate-preflight/reporters/formats'
 import { type BanSearch, compareForBans } from '../../history/compare-for-bans.ts'
 import type { CommandRun } from '../../running/command-run.ts'
-import { runCommand } from '../../running/run-command.ts'
 import { openState, removeState, saveState } from './state-file.ts'
 
 export interface RunPlanInput extends BanSearch {
@@ -70,6 +69,7 @@ export const runPlan = async (
   if (to !== undefined) for (const note of plan.notes) process.stderr.write(`… ${printable(note)}\n`)
   // Before the first restart, because without this file, the next run would restart the same nodes again.
   saveState(stateFile, state)
+  let spared: PlannedNode | undefined
   const rolled = await rollThrough({
     source,
     checks,
@@ -83,7 +83,8 @@ export const runPlan = async (
     clock: systemClock,
     onWait: progress.waiting,
     restart: async (node) => {
-      const ended = await runCommand([fill(command, node)], { shell: true })
+      const ended = await run.runStep([fill(command, node)], { shell: true })
+      if (typeof ended !== 'number' && ended.isCancelled === true) spared = node
       return typeof ended === 'number' ? ended : ended.exitCode
     },
     onDone: (done, begun) => {
@@ -106,7 +107,8 @@ export const runPlan = async (
     ...plan,
     nodes: rolled.left,
     done: rolled.done,
-    stoppedBy: rolled.stoppedBy,
+    stoppedBy:
+      spared === undefined ? rolled.stoppedBy : `it was interrupted before ${nodeName(spared)} restarted`,
     notes: [],
     nextSteps: [
       ...(rolled.asked?.nextSteps ?? []),

@@ -5,8 +5,7 @@ import { buffer } from 'node:stream/consumers'
 import { isatty } from 'node:tty'
 import { PreflightError } from '@restate-preflight/core'
 import type { VerifyInput } from '@restate-preflight/deployments'
-import { runCommand } from '../../running/run-command.ts'
-import type { Progress } from '../../output/progress.ts'
+import type { CommandRun } from '../../running/command-run.ts'
 import { findProgram, isPath } from '../../running/find-program.ts'
 
 /** The deployment that the command line names, and the words after `--`. */
@@ -54,25 +53,22 @@ export const resolveOperands = async (
 }
 
 /** The command as a smoke test, which throws RP1018 if it cannot start. */
-export const smokeTestOf = (command: readonly string[], progress: Progress): VerifyInput['smokeTest'] => {
+export const smokeTestOf = (command: readonly string[], run: CommandRun): VerifyInput['smokeTest'] => {
   const [program] = command
   if (program === undefined) return undefined
   return {
     program,
     run: async (until) => {
-      progress.done()
+      run.progress.done()
       // On Windows, cmd.exe would report a missing program with the exit code of a failed test.
       if (!isProgram(program)) throw notStarted(program, 'command not found')
       const input = readsScript(command) ? await readInput(until) : undefined
       // A shell without a script succeeds.
       if (input?.toString().trim() === '')
         throw notStarted(program, 'it has no script', 'Name a script, or pipe it into verify.')
-      // The command also ends if its terminal closes, which says nothing about the release.
-      const onHangUp = () => process.emit('SIGTERM')
-      process.on('SIGHUP', onHangUp)
-      const ended = await runCommand(command, { until, input })
-      process.off('SIGHUP', onHangUp)
+      const ended = await run.runStep(command, { until, input })
       if (typeof ended === 'number') return ended
+      if (ended.isCancelled === true) return ended.exitCode
       throw notStarted(program, ended.reason)
     },
   }

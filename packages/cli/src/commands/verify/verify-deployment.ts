@@ -44,7 +44,7 @@ export const verifyDeployment = async (
     ...common,
     deployment: named ?? deploymentIn(name),
     minCalls: minCallsOf(command.length > 0),
-    smokeTest: smokeTestOf(command, run.progress),
+    smokeTest: smokeTestOf(command, run),
     readManifests:
       candidate &&
       ((snapshot, id) =>
