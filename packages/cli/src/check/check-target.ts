@@ -16,7 +16,7 @@ export interface CheckRequest extends Pick<CheckClusterInput, 'prepared' | 'tool
 interface Wait {
   readonly forMs: number
   /** Called whenever the gate has a new reason not to pass. */
-  readonly onObstacle: (report: Report) => void
+  readonly onObstacle: ((report: Report) => void) | undefined
 }
 
 /** Checks the cluster or the snapshot that the user has named. The commands in the advice of the report reach the same cluster. */
@@ -29,7 +29,7 @@ export const checkTarget = async (settings: Settings, request: CheckRequest): Pr
   const history = flags.record ? await import('../history/recorder.ts') : undefined
   const onNotPassed = (report: Report, hasChanged: boolean): void => {
     progress.done()
-    if (hasChanged) wait?.onObstacle(report)
+    if (hasChanged) wait?.onObstacle?.(report)
   }
   const { report, recording } = await checkCluster({
     ...input,

@@ -5,6 +5,7 @@ import type { LoadedConfig } from '@restate-preflight/config'
 import { allClustersFormatNames, formatNames } from '@restate-preflight/reporters/formats'
 import { PreflightCommand } from '../running/base-command.ts'
 import { checkTarget } from '../check/check-target.ts'
+import { type HeldNotices, holdNotices } from '../output/notices.ts'
 import { startRun } from '../running/command-run.ts'
 import { formatsFor } from '../compat/formats.ts'
 import {
@@ -92,8 +93,9 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
 
   override async run(): Promise<void> {
     const { flags, argv } = await this.parse(Check)
+    using notices = holdNotices(flags.problems)
     const loaded = await this.readConfig(flags)
-    if (flags.all) return this.checkAll(loaded, flags, argv)
+    if (flags.all) return this.checkAll(loaded, flags, argv, notices)
     const given = this.settingsOfWords(loaded, flags, argv)
     const outputs = parseOutputs(given.output, formatsFor(given.output))
     const prepared = await prepare(loaded, given)
@@ -106,6 +108,7 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
       tool: this.tool,
       earlier,
     })
+    notices.settle(report.gate.passed)
     const { publishReport, sayResult } = await import('../output/write-formats.ts')
     const failures = await publishReport(outputs, report, { flags, plugins: prepared.plugins })
     await sayResult(outputs, report, { flags, failures })
@@ -118,6 +121,7 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     loaded: LoadedConfig,
     flags: InferredFlags<typeof Check.flags>,
     words: readonly unknown[],
+    notices: HeldNotices,
   ): Promise<void> {
     const { checkAll, configuredClusters } = await import('../check/all-clusters.ts')
     const settingsOf = (cluster?: string) => this.settingsOfWords(loaded, { ...flags, cluster }, words)
@@ -140,6 +144,7 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
       openRecorder: history && ((settings) => history.openRecorder(settings, streams.stderr)),
     })
     progress.done()
+    notices.settle(report.exitCode === 0)
     process.exitCode = report.exitCode
     const { sayUnwritten, sayResult, writeAllClusters } = await import('../output/write-formats.ts')
     const completed = run.completed(report)

@@ -4,7 +4,7 @@ import { type Settings, settingTable } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import { collectorsOf, isAboutServices, shellWord, withoutCredentials } from '@restate-preflight/core/host'
 import type { Plan } from '@restate-preflight/engine'
-import { printable } from '@restate-preflight/reporters/formats'
+import { notify } from '../output/notices.ts'
 import { ownShell } from './admin-token.ts'
 import { forDeployments, ofRestateCli, unlessNamed } from './for-deployments.ts'
 
@@ -136,14 +136,6 @@ const suggestRestatectlAddress = ({ origins, usesKubernetes, clusterNames }: Set
   if (origins.addresses !== 'default' || usesKubernetes || clusterNames.length > 1) return
   if ((process.env['RESTATECTL_ADDRESS'] ?? '').trim() === '') return
   notify('RESTATECTL_ADDRESS is not used. To read its nodes, add -s "$RESTATECTL_ADDRESS"')
-}
-
-const notified = new Set<string>()
-
-/** A command can connect several times. */
-const notify = (text: string): void => {
-  if (!notified.has(text)) process.stderr.write(`▲ ${printable(text)}\n`)
-  notified.add(text)
 }
 
 /** A port that does not answer in time belongs to a node that hangs. */

@@ -3,7 +3,7 @@ import { type Settings, shortPath } from '@restate-preflight/config'
 import type { Plugin } from '@restate-preflight/core'
 import { isBuiltin } from '@restate-preflight/core/host'
 import { loadPlugins, type PluginHost } from '@restate-preflight/engine'
-import { printable } from '@restate-preflight/reporters/formats'
+import { notify } from '../output/notices.ts'
 import { translatePlugin } from '../compat/plugins.ts'
 import { builtinPlugins } from './builtin-plugins.ts'
 import { strayErrors } from './stray-errors.ts'
@@ -27,7 +27,7 @@ export const loadConfiguredPlugins = async (settings: Settings): Promise<readonl
     const local = others.find((other) => importDirectories.some((folder) => resolve(folder, other) === file))
     if (local === undefined) return true
     const warning = `${shortPath(file, process.cwd())} does not run, because ${local} also has the namespace "${namespace}". To run both, change one namespace.`
-    process.stderr.write(`▲ ${printable(warning)}\n`)
+    notify(warning)
     return false
   })
 }

@@ -1,11 +1,14 @@
 import { writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
 import { defineCheck, definePlugin, facts } from '@restate-preflight/core'
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { forwardTo } from './admin-proxy.ts'
 import {
   configFile,
   deploy,
   enterWorkspace,
   exitCodes,
+  listen,
   readReport,
   run,
   startCluster,
@@ -97,6 +100,51 @@ describe('a wait', () => {
 
   it('ends at its deadline', async () => {
     expect(await deploy(`${await startWaiting()} --wait 100ms`)).toMatchObject({ ran: ['on-fail'] })
+  })
+
+  /** The lines of a wait that ends after this many of them. */
+  const waitForLines = async (args: string, count: number, onLine?: () => void): Promise<string[]> => {
+    let lines = 0
+    const { stderr } = await run(`gate ${args} --wait 30s`, () => {
+      onLine?.()
+      if (++lines === count) process.listeners('SIGTERM').at(-1)?.('SIGTERM')
+    })
+    return stderr.split('\n').slice(0, count)
+  }
+
+  it.for(['-s', '--admin-url'])('names a closed port behind %s', async (flag) => {
+    const server = createServer()
+    const address = await listen(server)
+    server.close()
+    expect(await waitForLines(`pre-deploy ${flag} http://${address}`, 1)).toEqual([
+      expect.stringContaining(`… gate not passed yet: http://${address}: connection refused`),
+    ])
+  })
+
+  it('names each new reason why the cluster cannot be read', async () => {
+    let status = 401
+    const address = await listen(createServer((_, response) => response.writeHead(status).end()))
+    expect(await waitForLines(`pre-deploy --admin-url http://${address}`, 2, () => (status = 404))).toEqual([
+      expect.stringContaining('401'),
+      expect.stringContaining('404'),
+    ])
+  })
+
+  it.for([
+    ['', /^… gate not passed yet: .*401/],
+    ['-q', /^$/],
+  ] as const)('that passes with "%s" prints %s', async ([flag, printed]) => {
+    const forward = forwardTo(await startCluster({ nodes: 1 }))
+    let requests = 0
+    const proxy = createServer((request, response) =>
+      ++requests === 1 ? response.writeHead(401).end() : forward(request, response),
+    )
+    expect(
+      await run(`gate pre-deploy --admin-url http://${await listen(proxy)} --wait 30s ${flag}`),
+    ).toMatchObject({
+      exitCode: 0,
+      stderr: expect.stringMatching(printed),
+    })
   })
 
   it.for([

@@ -21,7 +21,12 @@ const decision =
       return { kind: 'read', request, atMs: startedMs + ms }
     const text = isAborted ? 'aborted' : reason
     const gate = { passed: text === undefined, reasons: text === undefined ? [] : [{ text }] }
-    const report = { gate, run: { aborted: isAborted }, cluster: { lifecycle: { state: 'serving' } } }
+    const report = {
+      gate,
+      checks: [],
+      run: { aborted: isAborted },
+      cluster: { lifecycle: { state: 'serving' } },
+    }
     return done({ report } as unknown as RunResult)
   }
 

@@ -31,9 +31,14 @@ export const untilPassed = <Progress>(
       }
     },
     isDone: ({ report }) => report.gate.passed,
-    stateOf: ({ report }) => [report.gate.reasons, report.cluster.lifecycle.state],
+    stateOf: ({ report }) => [report.gate.reasons, report.cluster.lifecycle.state, listErrorCodes(report)],
     progressOf: ({ report }, { hasChanged }) => ({ kind: 'not-passed', report, hasChanged }),
   })
+
+/** The same checks can stay unknown for a new reason. */
+const listErrorCodes = ({ checks }: Report): readonly string[] => [
+  ...new Set(checks.flatMap(({ unknown }) => unknown.map(({ error }) => error.code))),
+]
 
 /** An attempt that needs no more reads is complete, even if the run was aborted afterwards. */
 const within = <Progress>(

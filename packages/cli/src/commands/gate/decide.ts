@@ -1,5 +1,4 @@
 import type { Settings } from '@restate-preflight/config'
-import { isCounted } from '@restate-preflight/core/host'
 import { gateAgain, type GatePolicy, type Report, systemClock } from '@restate-preflight/engine'
 import { printable } from '@restate-preflight/reporters/formats'
 import { onSameCluster } from '../../advice/same-cluster.ts'
@@ -12,6 +11,7 @@ import { type ChosenSettings, withTargetFor } from '../../connect/with-nodes.ts'
 import { withCustomNotes } from '../../plugins/custom-notes.ts'
 
 interface GateRequest extends CheckRequest {
+  readonly flags: CheckRequest['flags'] & { readonly problems?: boolean }
   readonly policy: GatePolicy
 }
 
@@ -26,6 +26,8 @@ export const checkTargets = async (
   const waits = waitMs !== undefined
   const { elsewhere, ...settings }: ChosenSettings =
     flags.from === undefined ? await withTargetFor(prepared.plan, given, { waits }) : given
+  // With -q, a gate that passes in the end prints nothing.
+  const onObstacle = waits && flags.problems !== true ? await loadObstaclePrinter() : undefined
   const wait = waits ? { forMs: waitMs, onObstacle } : undefined
   const { report } = await checkTarget(settings, { ...request, wait })
   if (elsewhere === undefined || !report.gate.passed) return report
@@ -59,11 +61,8 @@ export const judgeSavedReport = async (
   return onSameCluster(noted, flags, settings)
 }
 
-/** Prints the title of the finding that fails the gate, or else the first reason of the gate. */
-const onObstacle = ({ gate: { reasons }, findings }: Report): void => {
-  const [reason] = reasons
-  const finding = findings.find((one) => isCounted(one) && reason?.checks.includes(one.check))
-  const isFailing = reason?.rule === 'fail-on' || reason?.rule === 'deployment-allowed'
-  const obstacle = (isFailing ? finding?.summary : undefined) ?? reason?.text ?? 'unknown reason'
-  process.stderr.write(`… gate not passed yet: ${printable(obstacle)}\n`)
+const loadObstaclePrinter = async (): Promise<(report: Report) => void> => {
+  const { describeObstacle } = await import('@restate-preflight/reporters')
+  return (report) =>
+    void process.stderr.write(`… gate not passed yet: ${printable(describeObstacle(report))}\n`)
 }

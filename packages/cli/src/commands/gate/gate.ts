@@ -16,6 +16,7 @@ import {
   outputFlags,
   recordFlags,
 } from '../../flags/flags.ts'
+import { holdNotices } from '../../output/notices.ts'
 import { parseOutputs } from '../../output/outputs.ts'
 import { PreflightCommand } from '../../running/base-command.ts'
 import { checkTargets, judgeSavedReport } from './decide.ts'
@@ -94,6 +95,7 @@ export default class Gate extends PreflightCommand {
         'RP1007',
         `Missing command. Put it after --, for example: ${writeExample(argv)}`,
       )
+    using notices = holdNotices(flags.problems)
     const loaded = await this.readConfig(flags)
     const settings = this.settingsOfWords(loaded, flags, argv)
     const outputs =
@@ -112,6 +114,7 @@ export default class Gate extends PreflightCommand {
       flags.report === undefined
         ? await checkTargets(settings, request, durationOf('wait', flags.wait, '5m'))
         : await judgeSavedReport(flags.report, settings, request)
+    notices.settle(report.gate.passed)
     const { showResult } = await import('./show-result.ts')
     // The shell has already replaced variables in the arguments, which may be secrets.
     const [program] = command
