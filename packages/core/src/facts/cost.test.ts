@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { defineCheck } from '../checks/check.ts'
+import { defineFact } from '../checks/collector.ts'
 import { checkCostText, costOf, requestsOf, typicalSize } from './cost.ts'
 import { facts } from './facts.ts'
 import { foundationFacts } from '../snapshot/snapshot.ts'
@@ -57,5 +58,15 @@ describe('the cost of a check in words', () => {
       /^RPCs: 1 per node, 1 per run; 4 RPCs and 8\.\d kB with 3 nodes and 24 partitions$/,
     )
     expect(checkCostText(check('metrics'))).toMatch(/^RPCs: 1 per node; 3 RPCs and \d{3} kB with /)
+  })
+
+  it.each([
+    [{}, /^the requests of the collector acme\.state$/],
+    [{ metrics: facts.metrics }, /^the requests of the collector acme\.state, and RPCs: 1 per node; 3 RPCs /],
+  ])('includes a collector, and the facts that it needs', (needed, expected) => {
+    const state = defineFact('acme.state', ({ http }) => http.sql('SELECT * FROM state'), { facts: needed })
+    expect(
+      checkCostText(defineCheck({ id: 'acme/small', should: 'it is so', facts: { state }, run: () => {} })),
+    ).toMatch(expected)
   })
 })

@@ -4,12 +4,13 @@
  */
 
 import type { Check } from '../checks/check.ts'
+import { collectorsOf } from '../checks/plugin.ts'
 import type { FactDefinition } from './fact.ts'
 import type { ClusterSize, SharedRequest } from './fact-origin.ts'
 import { originOf, withSources } from './host-facts.ts'
 import { bytesText } from '../words/quantities.ts'
 import { foundationFacts } from '../snapshot/snapshot.ts'
-import { counted } from '../words/words.ts'
+import { agree, counted, list } from '../words/words.ts'
 
 /** The cluster size for which costs are documented. */
 export const typicalSize: ClusterSize = { nodes: 3, partitions: 24 }
@@ -40,13 +41,23 @@ export const costOf = (needed: Iterable<FactDefinition<unknown>>, size: ClusterS
 
 /**
  * The cost of a check in addition to the basic facts that every run reads: `RPCs: 2 per node, 1 per partition; 30 RPCs and 18 kB with
- * 3 nodes and 24 partitions`.
+ * 3 nodes and 24 partitions`. Only its author knows what a collector costs, so it is named.
  */
 export const checkCostText = (check: Check): string => {
+  const collectors = collectorsOf([check])
+  const needed = [check, ...collectors].flatMap(({ facts }) => Object.values(facts))
+  const rpcs = describeAdditionalRpcs(needed)
+  if (collectors.length === 0) return rpcs ?? 'no additional RPCs'
+  const ids = list(collectors.map(({ fact }) => fact.id))
+  const requests = `the requests of the ${agree(collectors.length, 'collector', 'collectors')} ${ids}`
+  return rpcs === null ? requests : `${requests}, and ${rpcs}`
+}
+
+const describeAdditionalRpcs = (needed: readonly FactDefinition<unknown>[]): string | null => {
   const basis = new Set(readsOf(foundationFacts))
-  const own = Object.values(check.facts).filter((fact) => readsOf([fact]).some((one) => !basis.has(one)))
+  const own = needed.filter((fact) => readsOf([fact]).some((one) => !basis.has(one)))
   const extra = readsOf(own).filter((one) => !basis.has(one) && !one.isRare)
-  if (extra.length === 0) return 'no additional RPCs'
+  if (extra.length === 0) return null
   const { rpcs, bytes } = costOf([...foundationFacts, ...own], typicalSize)
   const least = costOf(foundationFacts, typicalSize)
   const { nodes, partitions } = typicalSize
