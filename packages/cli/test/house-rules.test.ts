@@ -3,6 +3,7 @@ import { type Check, type Config, defineCheck, definePlugin, facts } from '@rest
 import { isRecord } from '@restate-preflight/core/host'
 import { gateAgain, recordedSource, type Waiver } from '@restate-preflight/engine'
 import { pretty } from '@restate-preflight/reporters'
+import { formats } from '@restate-preflight/reporters/formats'
 import { clusterBuilder, service } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
@@ -277,6 +278,13 @@ describe('the way for a fix', () => {
     const skip = /To deploy the fix, add\s+`--skip\s+(\S+)`/.exec(text)?.[1]?.split(',') ?? []
     expect(skip).toEqual(['health/leaders-spread', rule.id])
     expect((await gate(ofServices, { config, flags: { skip } })).report.gate.exitCode).toBe(0)
+  })
+
+  it('stands next to the result of the gate in HTML, because the rule was checked', async () => {
+    const html = await formats.html.load()
+    const sections = html((await gate(ofServices, all)).report).split('<section')
+    const advising = sections.filter((section) => section.includes('To deploy the fix'))
+    expect(advising).toEqual([expect.stringMatching(/^ id="gate"/)])
   })
 
   it('is a waiver if the policy does not allow skipping the rule', async () => {

@@ -10,7 +10,9 @@ import { html, type Markup, prose, section, wideTable } from './markup.ts'
 const maxRows = 200
 
 /** What the run has left out, the errors that no finding explains, and the checks without a result. */
-export const gapsSection = (report: Report, { omissions, errors, unknown }: Summary): Markup | null => {
+export const gapsSection = (report: Report, summary: Summary): Markup | null => {
+  const { errors, unknown } = summary
+  const omissions = summary.omissions.filter(({ isAboutGate }) => isAboutGate !== true)
   if (omissions.length + errors.length + unknown.length === 0) return null
   return section(
     'gaps',
@@ -25,7 +27,7 @@ export const gapsSection = (report: Report, { omissions, errors, unknown }: Summ
   )
 }
 
-const omissionBlock = ({ text, details = [], steps = [], setting }: Omission): Markup => {
+export const omissionBlock = ({ text, details = [], steps = [], setting }: Omission): Markup => {
   const configuration =
     setting === undefined
       ? null

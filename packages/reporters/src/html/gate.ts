@@ -1,6 +1,8 @@
 import { percent } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { gradeText } from '../phrases.ts'
+import type { Summary } from '../summary/summary.ts'
+import { omissionBlock } from './gaps.ts'
 import { html, type Markup, prose, section } from './markup.ts'
 
 const maxReasons = 20
@@ -8,6 +10,7 @@ const maxReasons = 20
 /** The exit code and its reasons. Several findings of a check have the same reason. */
 export const gateSection = (
   { gate, grade, verdict, coverage, cluster: { lifecycle } }: Report,
+  { omissions }: Summary,
   isVerbose: boolean,
 ): Markup => {
   const score = html`<dt>Verdict</dt>
@@ -26,5 +29,6 @@ export const gateSection = (
       <dt>State of the cluster</dt>
       <dd>${lifecycle.state}: ${prose(lifecycle.because)}</dd>
     </dl>`,
+    omissions.filter(({ isAboutGate }) => isAboutGate === true).map(omissionBlock),
   )
 }

@@ -71,7 +71,7 @@ const sectionsOf = (report: Report, summary: Summary, isVerbose: boolean): reado
     ['findings', 'Findings', findingsSection(report, summary)],
     ['steps', 'Next steps', stepsSection(report)],
     ['gaps', 'Not checked', gapsSection(report, summary)],
-    ['gate', 'Gate', gateSection(report, isVerbose)],
+    ['gate', 'Gate', gateSection(report, summary, isVerbose)],
     ['waivers', 'Waivers', waiversSection(report)],
     ['nodes', 'Nodes', nodesSection(report)],
     ['registered', 'Services', registeredSection(report)],

@@ -15,6 +15,8 @@ export interface Omission {
   readonly setting?: { readonly advice: string; readonly lines: readonly string[] }
   /** Set if it describes the configuration or a new history, and nothing that has failed. */
   readonly isAboutSetup?: true
+  /** Set if it shows the way past a check that has stopped the gate. */
+  readonly isAboutGate?: true
 }
 
 /** What a run has left out because of its connection, its configuration or its history. */
@@ -110,5 +112,5 @@ const describeBlockedFix = ({ customChecks }: Report): readonly Omission[] => {
   if (customChecks?.blockedFix === undefined) return []
   const { checks, advice } = customChecks.blockedFix
   const text = `${listed(checks)} ${agree(checks.length, 'checks', 'check')} the services that are already registered, and would also stop the release with the fix.`
-  return [{ text, isAboutSetup: true, steps: [{ text: advice }] }]
+  return [{ text, isAboutSetup: true, isAboutGate: true, steps: [{ text: advice }] }]
 }
