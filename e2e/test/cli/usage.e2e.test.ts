@@ -3,8 +3,9 @@ import { once } from 'node:events'
 import { createServer as createHttpServer } from 'node:http'
 import { createServer as createTcpServer } from 'node:net'
 import { createServer as createTlsServer } from 'node:tls'
-import { mkdir, mkdtemp, readFile, writeFile } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { mkdir, mkdtemp, mkdtempDisposable, readFile, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { dirname, join, resolve } from 'node:path'
 import { findFreePorts } from '@restate-preflight/local-cluster'
 import { listen } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
@@ -232,4 +233,28 @@ describe('a hint', () => {
       stderr: expect.stringMatching(hint),
     })
   })
+})
+
+it.each([
+  ['the project that has installed it', () => fixture('init-'), /^\.\.\/node_modules\//],
+  ['a folder without an installation', () => join(tmpdir(), 'preflight-init-'), /^\//],
+])('config init in %s names a schema that exists', async (_, prefix, form) => {
+  await using folder = await mkdtempDisposable(prefix())
+  await preflight(['config', 'init'], { cwd: folder.path })
+  const text = await readFile(join(folder.path, 'restate-preflight.config.yaml'), 'utf8')
+  const schema = /\$schema=(.*)/.exec(text)?.[1] ?? ''
+  expect(schema).toMatch(form)
+  expect(await readFile(resolve(folder.path, schema), 'utf8')).toContain('enforceCustomChecks')
+})
+
+it('waiver add accepts the ID of a check, as the screen shows it', async () => {
+  const cwd = await mkdtemp(fixture('waiver-'))
+  const add = (id: string) => preflight(['waiver', 'add', id, '--for', '30d', '--reason', 'later'], { cwd })
+  expect(await add('health/survives-node-loss')).toMatchObject({
+    exitCode: 0,
+    stdout: expect.stringContaining('covers all findings of health/survives-node-loss'),
+  })
+  const { stdout } = await preflight(['waiver', 'list', '-o', 'json'], { cwd })
+  expect(stdout).toContain('"check": "health/survives-node-loss"')
+  expect(await add('health/survives-nothing')).toMatchObject({ exitCode: 2 })
 })

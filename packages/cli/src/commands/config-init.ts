@@ -1,4 +1,5 @@
-import { relative } from 'node:path'
+import { existsSync } from 'node:fs'
+import { join, relative, resolve } from 'node:path'
 import { findOwnConfig } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import { PreflightCommand } from '../running/base-command.ts'
@@ -6,8 +7,9 @@ import { writeOutput } from '../output/outputs.ts'
 
 const fileName = 'restate-preflight.config.yaml'
 
-const template = `# yaml-language-server: $schema=./node_modules/restate-preflight/dist/schema/config-v1.schema.json
-# Settings for restate-preflight. Everything is optional; "restate-preflight config print" shows the result.
+const schemaFile = 'schema/config-v1.schema.json'
+
+const template = `# Settings for restate-preflight. Everything is optional; "restate-preflight config print" shows the result.
 
 # Clusters for --cluster. Any node of a cluster is enough. \${NAME} reads an environment variable.
 # Without them, commands read the local node or the cluster of Restate's CLI.
@@ -37,7 +39,16 @@ export default class ConfigInit extends PreflightCommand {
       throw new PreflightError('RP1007', `A configuration already exists in ${relative('.', existing)}.`, {
         fix: 'Edit it, or remove it first.',
       })
-    writeOutput(template, fileName)
+    writeOutput(`# yaml-language-server: $schema=${findSchema()}\n${template}`, fileName)
     this.log(`Created ${fileName}. Add your clusters or plugins, then run: restate-preflight check`)
+  }
+}
+
+/** The schema in the project, whose path is the same on every machine. Otherwise, the one next to this bundle. */
+const findSchema = (): string => {
+  for (let folder = './'; ; folder = `../${folder.replace(/^\.\//, '')}`) {
+    const file = `${folder}node_modules/restate-preflight/dist/${schemaFile}`
+    if (existsSync(file)) return file
+    if (resolve(folder) === resolve(folder, '..')) return join(import.meta.dirname, schemaFile)
   }
 }

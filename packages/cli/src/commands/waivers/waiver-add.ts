@@ -36,7 +36,7 @@ export default class WaiverAdd extends PreflightCommand {
   ]
   static override args = {
     finding: Args.string({
-      description: 'fingerprint of a finding; with --from, also its ID (f-…) or its check',
+      description: 'ID of a check, or fingerprint of a finding; with --from, also the ID of a finding (f-…)',
       name: 'FINDING',
       ignoreStdin: true,
     }),
@@ -52,7 +52,7 @@ export default class WaiverAdd extends PreflightCommand {
     }),
     target: Flags.string({
       ...repeatable,
-      description: 'limit --check to a target: node=N3, partition=4, log=1 or cluster; may be repeated',
+      description: 'limit the check to a target: node=N3, partition=4, log=1 or cluster; may be repeated',
       helpValue: 'KIND=ID',
     }),
     reason: Flags.string({ required: true, description: 'why the finding is accepted', helpValue: 'TEXT' }),
@@ -145,9 +145,21 @@ const subjectsOf = async (
   }
   if (from === undefined && ofReport && finding?.includes(':') === true)
     return { subjects: [{ fingerprint: finding }], notes: [] }
+  if (
+    from === undefined &&
+    check === undefined &&
+    finding?.includes('/') === true &&
+    !finding.includes(':')
+  ) {
+    const note = `The waiver covers all findings of ${finding}, including future ones. To accept only the current one, remove the waiver and add it with --from REPORT.`
+    return {
+      subjects: [{ check: finding, ...given('targets', target) }],
+      notes: target === undefined ? [note] : [],
+    }
+  }
   if (check !== undefined && finding === undefined && from === undefined)
     return { subjects: [{ check, ...given('targets', target) }], notes: [] }
-  throw new PreflightError('RP1007', 'Give a finding or --all with --from REPORT, or use --check CHECK.')
+  throw new PreflightError('RP1007', 'Give the ID of a check, or a finding or --all with --from REPORT.')
 }
 
 const given = (name: string, value: unknown): Readonly<Record<string, unknown>> =>
