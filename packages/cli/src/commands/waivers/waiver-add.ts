@@ -151,7 +151,7 @@ const subjectsOf = async (
     finding?.includes('/') === true &&
     !finding.includes(':')
   ) {
-    const note = `The waiver covers all findings of ${finding}, including future ones. To accept only the current one, remove the waiver and add it with --from REPORT.`
+    const note = `The waiver covers all findings of ${finding} up to the accepted severity, including future ones. To accept only the current one, remove the waiver and add it with --from REPORT.`
     return {
       subjects: [{ check: finding, ...given('targets', target) }],
       notes: target === undefined ? [note] : [],
