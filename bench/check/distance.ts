@@ -6,7 +6,7 @@ import { listen } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
 import { compared } from '../goals/earlier-package.ts'
 import type { Figure } from '../goals/goals.ts'
-import { type CommandLine, restatectlCommands } from '../goals/peer.ts'
+import { type CommandLine, restatectlCommands, restatectlStatus } from '../goals/peer.ts'
 
 const roundTripMs = 100
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 30)
@@ -33,11 +33,13 @@ export const fromDistance = async (
     command: [process.execPath, build, 'check', 'pre-deploy', '-s', cluster.node('n1').address],
     seconds: [] as number[],
   }))
+  const status = { command: restatectlStatus(cluster), seconds: [] as number[] }
+  const inTurn = [...checks, status]
   // The first runs fill the caches.
-  await secondsOf(checks.map(({ command }) => command))
+  await secondsOf(inTurn.map(({ command }) => command))
   const peer: number[] = []
   for (let round = 0; round < rounds; round++) {
-    for (const { command, seconds } of round % 2 === 0 ? checks : checks.toReversed())
+    for (const { command, seconds } of round % 2 === 0 ? inTurn : inTurn.toReversed())
       seconds.push(await secondsOf([command]))
     // restatectl never reads again, so its time hardly varies.
     if (round % 6 === 0) peer.push(await secondsOf(restatectlCommands(cluster)))
@@ -46,7 +48,7 @@ export const fromDistance = async (
   const means = checks.map(({ seconds }) => meanOf(seconds))
   const [own = NaN, earlier] = means
   console.log(
-    `${name}, ${rounds} rounds: restatectl takes ${meanOf(peer).toFixed(2)} s (90th percentile: ${p90Of(peer).toFixed(2)} s).`,
+    `${name}, ${rounds} rounds: restatectl status takes ${meanOf(status.seconds).toFixed(2)} s, and all commands of restatectl ${meanOf(peer).toFixed(2)} s (90th percentile: ${p90Of(peer).toFixed(2)} s).`,
   )
   if (earlier !== undefined) console.log(`  mean of check ÷ earlier package: ${(own / earlier).toFixed(2)}`)
   return [
@@ -55,6 +57,11 @@ export const fromDistance = async (
     {
       figure: `${name}, check ÷ restatectl alone`,
       ...compared(means.map((mean) => mean / meanOf(peer))),
+      goal: 1,
+    },
+    {
+      figure: `${name}, check ÷ restatectl status`,
+      ...compared(means.map((mean) => mean / meanOf(status.seconds))),
       goal: 1,
     },
   ]

@@ -4,6 +4,14 @@ import { type LocalCluster, restateBinary, restatectlBinary } from '@restate-pre
 
 export type CommandLine = readonly string[]
 
+/** The command that operators run first. */
+export const restatectlStatus = ({ addresses: [address = ''] }: LocalCluster): CommandLine => [
+  restatectlBinary(),
+  'status',
+  '-s',
+  address,
+]
+
 /** The state of the cluster. It leaves out the settings, the services, and whether the partitions answer. */
 export const restatectlCommands = ({ addresses: [address = ''] }: LocalCluster): readonly CommandLine[] =>
   [
