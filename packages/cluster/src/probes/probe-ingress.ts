@@ -19,6 +19,8 @@ export interface Ingress {
   readonly isConfigured?: boolean
   /** See `IngressOptions`. */
   readonly confirmMs?: number | undefined
+  /** How long the first request took, including its connection. */
+  readonly greetingMs?: number
   /** Each request adds its response. */
   readonly responses: IngressResponse[]
   readonly meter: Meter
@@ -48,7 +50,7 @@ export const greet = async (ingress: Ingress): Promise<Results | null> => {
 }
 
 /** The ports of the nodes are asked directly, so a refusal there is that of Restate. */
-const mayHaveProxy = ({ isConfigured = false }: Ingress): boolean => isConfigured
+const mayHaveProxy = ({ isConfigured = false }: Pick<Ingress, 'isConfigured'>): boolean => isConfigured
 
 /** What a proxy has refused in this read, which no later answer undoes. */
 export const refusalsOf = (ingress: Ingress): Pick<IngressProbes, 'refusals'> => {
@@ -77,6 +79,21 @@ const turnMs = 20
 /** Through a port-forward, answers take longer, and each further connection is a request to Kubernetes. */
 const forwardedTurnMs = 300
 
+const maxTurnsAtOnce = 8
+
+/**
+ * From a distance, no probe is answered within its turn, so the turns only delay the last probe. Several turns then start together. The
+ * probes per second stay the same. A proxy may limit bursts, so it always gets single turns.
+ */
+export const choosePace = (
+  ingress: Pick<Ingress, 'passage' | 'isConfigured' | 'greetingMs'>,
+): { readonly lanes: number; readonly turnMs: number } => {
+  if (ingress.passage?.isForwarded === true) return { lanes, turnMs: forwardedTurnMs }
+  if (mayHaveProxy(ingress)) return { lanes, turnMs }
+  const turns = Math.min(Math.max(Math.floor((ingress.greetingMs ?? 0) / turnMs), 1), maxTurnsAtOnce)
+  return { lanes: lanes * turns, turnMs: turnMs * turns }
+}
+
 /** Tries partitions through an ingress. `keys` are partition keys by partition ID. */
 export const probeThrough = async (ingress: Ingress, keys: ReadonlyMap<number, bigint>): Promise<Results> => {
   const probe = async (id: number): Promise<Probe> => {
@@ -84,11 +101,12 @@ export const probeThrough = async (ingress: Ingress, keys: ReadonlyMap<number, b
     const response = await ask(ingress, `/restate/invocation/${invocationIdFor(keys.get(id) ?? 0n)}/output`)
     return { id, response, result: resultOf(response) }
   }
-  const limiter = createLimiter(lanes)
+  const pace = choosePace(ingress)
+  const limiter = createLimiter(pace.lanes)
   const burst = await Promise.all(
     [...keys.keys()].map((id) =>
       limiter.run((leave) => {
-        const yielding = setTimeout(leave, ingress.passage?.isForwarded === true ? forwardedTurnMs : turnMs)
+        const yielding = setTimeout(leave, pace.turnMs)
         return probe(id).finally(() => clearTimeout(yielding))
       }),
     ),

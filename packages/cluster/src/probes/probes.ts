@@ -96,7 +96,9 @@ export const createProber = (options: ClusterOptions, now: () => Date): Prober =
             meter,
             signal,
           }
-          return { node, ingress, results: await greetOnce(ingress) }
+          const greetedMs = performance.now()
+          const results = await greetOnce(ingress)
+          return { node, ingress: { ...ingress, greetingMs: performance.now() - greetedMs }, results }
         },
       ),
     )
