@@ -23,6 +23,11 @@ export interface ClusterOptions {
   readonly connectTimeoutMs?: number
   /** Timeout for an RPC, including the connection. Default: 13000, as in restatectl. */
   readonly rpcTimeoutMs?: number
+  /**
+   * Opens the first connection to each node while its address is still being tested, which saves two round trips. A node that does not answer
+   * can then keep the process alive, so the caller must exit explicitly. Default: false.
+   */
+  readonly connectsEarly?: boolean
   /** Maximum number of concurrent calls. Default: 64. */
   readonly concurrency?: number
   /** The clock for timestamps. Default: the system clock. */

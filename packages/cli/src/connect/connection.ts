@@ -72,6 +72,7 @@ const connectionOf = async (settings: Settings): Promise<ClusterOptions> => {
     singleAddress,
     connectTimeoutMs,
     rpcTimeoutMs,
+    connectsEarly: true,
     concurrency,
   }
 }

@@ -17,6 +17,8 @@ import { tlsOptionsFor, type TlsMaterial } from '../tls.ts'
 export interface Connection {
   /** Sends one message and collects the answer: one message for a unary call. Never rejects. */
   exchange(path: string, message: Uint8Array, limits: ExchangeLimits): Promise<Ended>
+  /** Connects without a request. Resolves when the attempt has ended, to whether it has succeeded. */
+  connect(): Promise<boolean>
   isUp(): boolean
   close(): void
 }
@@ -61,9 +63,20 @@ export const openConnection = (address: Address, tls: TlsMaterial, messageSizeLi
   })
   return {
     exchange: (path, message, limits) => exchange(client, path, message, limits),
+    connect: () => connect(client),
     isUp: () => isUp(client),
     close: () => client.close(),
   }
+}
+
+const connect = async (client: Client): Promise<boolean> => {
+  const channel = client.getChannel()
+  let state = channel.getConnectivityState(true)
+  do {
+    await new Promise((resolve) => channel.watchConnectivityState(state, Infinity, resolve))
+    state = channel.getConnectivityState(false)
+  } while (state === connectivityState.CONNECTING)
+  return state === connectivityState.READY
 }
 
 const isUp = (client: Client): boolean =>

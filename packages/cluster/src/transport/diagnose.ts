@@ -11,13 +11,14 @@ import { tlsOptionsFor, type TlsMaterial } from '../tls.ts'
  * preface, it only waits for the first bytes.
  *
  * Never rejects. When `signal` fires, it resolves with the layer that did not answer. `startedAt`, on the clock of
- * `performance.now()`, is the time of the first connection attempt.
+ * `performance.now()`, is the time of the first connection attempt. `onOnlyIp` is called before connecting, if the host has a single IP address.
  */
 export const diagnose = async (
   address: Address,
   tls: TlsMaterial,
   signal: AbortSignal,
   startedAt: number,
+  onOnlyIp?: (ip: string) => void,
 ): Promise<Diagnosis> => {
   const { host, socketPath } = address
   const silence = (): Obstacle => ({ kind: 'silence', waitedMs: performance.now() - startedAt })
@@ -26,6 +27,7 @@ export const diagnose = async (
   if (resolved === undefined) return { stage: 'dns', passed: [], obstacle: silence() }
   if ('kind' in resolved) return { stage: 'dns', passed: [], obstacle: resolved }
   const ips = resolved.map((record) => record.address)
+  if (ips[0] !== undefined && ips.length === 1) onOnlyIp?.(ips[0])
   const passed = isIP(host) === 0 ? [`DNS: ${host} is ${ips.join(', ')}`] : []
   return firstThatWorks(ips, signal, (ip, within) =>
     connect({ ...address, ip }, tls, [...passed], silence, within),

@@ -8,6 +8,7 @@ import type { TlsMaterial } from '../tls.ts'
 import { callUnary, type CallLimits, type CallOutcome } from './call.ts'
 import type { Connection } from './connection.ts'
 import { diagnose } from './diagnose.ts'
+import { connectEarly, type EarlyConnection } from './early-connection.ts'
 import { fetchMetrics } from './fetch-metrics.ts'
 import { createLimiter, runWithin, type Limiter } from './limiter.ts'
 import type { Meter } from './meter.ts'
@@ -23,6 +24,8 @@ export interface SessionOptions {
   readonly tls: () => Promise<TlsMaterial>
   readonly connectTimeoutMs: number
   readonly rpcTimeoutMs: number
+  /** See `ClusterOptions`. */
+  readonly connectsEarly?: boolean | undefined
   readonly global: Limiter
   readonly now: () => Date
 }
@@ -89,18 +92,24 @@ export const openSession = (address: Address, options: SessionOptions): Session 
     const timeoutMs = Math.ceil(Math.min(options.rpcTimeoutMs, options.connectTimeoutMs))
     const ending = AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)])
     if (reachedAt.scheme === 'https') tls = await options.tls()
-    const [{ openConnection }, seen] = await Promise.all([
-      import('./connection.ts'),
-      diagnose(reachedAt, tls, ending, startedAt),
-    ])
+    const loading = import('./connection.ts')
+    const openTo = async (ip: string | undefined): Promise<Connection> =>
+      (await loading).openConnection({ ...reachedAt, ip }, tls, messageSizeLimit)
+    let early: EarlyConnection | undefined
+    const onOnlyIp = (ip: string): void => {
+      if (options.connectsEarly === true && way === undefined)
+        early = connectEarly(reachedAt.url, () => openTo(ip))
+    }
+    const [seen] = await Promise.all([diagnose(reachedAt, tls, ending, startedAt, onOnlyIp), loading])
     if (seen.obstacle.kind !== 'none') {
+      early?.discard()
       if (way !== undefined) return explained(classifyConnection(address.url, seen), way, signal)
       const error = classifyConnection(reachedAt.url, seen)
       return reachedAt === address ? error : seenFrom(address, error)
     }
     certificate = seen.certificate
     resolved = { ...reachedAt, ip: seen.ip }
-    connection = openConnection(resolved, tls, messageSizeLimit)
+    connection = (await early?.take(ending)) ?? (await openTo(seen.ip))
     return connection
   }
 

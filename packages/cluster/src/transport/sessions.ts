@@ -29,6 +29,7 @@ export const openSessions = (options: ClusterOptions, now: () => Date): Sessions
         tls,
         connectTimeoutMs: options.connectTimeoutMs ?? 3000,
         rpcTimeoutMs: options.rpcTimeoutMs ?? 13_000,
+        connectsEarly: options.connectsEarly,
         global,
         now,
       })
