@@ -153,6 +153,16 @@ describe.concurrent('a signal at a fixed point', () => {
     expect(output).not.toContain('exit 0')
   })
 
+  it('reaches a command that was being started at once, before other processes start', async () => {
+    const gate = ['gate', 'acme', '--from', fixture(healthy), '--', 'sleep', '20']
+    const { exitCode, output } = await signalAt(
+      { SIGNAL_AT: 'spawning sleep', SHOW: '^(spawning|killing)' },
+      gate,
+    )
+    expect(exitCode).toBe(143)
+    expect(output).toContain('spawning sleep\nkilling SIGTERM\n')
+  })
+
   it('keeps a plan from restarting a node', async () => {
     await using cluster = await simulate()
     const plan = ['plan', 'rolling-restart', '-s', cluster.addresses.join(), '--run', 'touch ran-{name}']

@@ -10,19 +10,13 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { isatty } from 'node:tty'
 import { cancellingSignals, handleSignals, repeatedSignalMs } from './signals.ts'
 
-/** Until it is disposed, signals do not end this process. */
-interface Forwarding extends AsyncDisposable {
-  to(command: Command): void
-}
-
 interface Command {
   readonly pid?: number | undefined
   kill(signal: NodeJS.Signals): unknown
 }
 
-/** Forwards the signals that the command has not received itself. */
-export const forwardSignals = (): Forwarding => {
-  let command: Command | undefined
+/** Until it is disposed, forwards the signals that the running command has not received itself. They do not end this process. */
+export const forwardSignals = (command: Command): AsyncDisposable => {
   const witnesses = new Map<NodeJS.Signals, Witness>()
   const pending = new Map<NodeJS.Signals, Promise<void>>()
   const forward = async (signal: NodeJS.Signals): Promise<void> => {
@@ -30,18 +24,15 @@ export const forwardSignals = (): Forwarding => {
     const hasReachedGroup = await witnesses.get(signal)?.end()
     witnesses.set(signal, startWitness(signal))
     pending.delete(signal)
-    if (command !== undefined && (hasReachedGroup !== true || leadsOwnGroup(command))) command.kill(signal)
+    if (hasReachedGroup !== true || leadsOwnGroup(command)) command.kill(signal)
   }
   const onSignal = (signal: NodeJS.Signals): void => {
     if (!pending.has(signal)) pending.set(signal, forward(signal))
   }
   const handling = handleSignals(cancellingSignals, onSignal)
+  // A witness that is older than the command could report a signal that the command has missed.
+  for (const signal of cancellingSignals) witnesses.set(signal, startWitness(signal))
   return {
-    to: (started) => {
-      command = started
-      // A witness that is older than the command could report a signal that the command has missed.
-      for (const signal of cancellingSignals) witnesses.set(signal, startWitness(signal))
-    },
     [Symbol.asyncDispose]: async () => {
       // A repeated signal must not replace the exit code of the command.
       await Promise.all(pending.values())

@@ -56,7 +56,6 @@ export const runCommand = async (
     return { exitCode: exitCodeAfter(received[0]), reason: `received ${received[0]}`, isCancelled: true }
   if (unless?.aborted === true)
     return { exitCode: exitCodeAfter('SIGTERM'), reason: 'was interrupted', isCancelled: true }
-  await using forwarding = until === undefined ? forwardSignals() : undefined
   const child = execa(line, args, {
     stdio: 'inherit',
     reject: false,
@@ -73,7 +72,12 @@ export const runCommand = async (
       forceKillAfterDelay: true,
     }),
   })
-  forwarding?.to(child)
+  if (until === undefined) {
+    // A signal that has arrived during the start must end the command before it does anything.
+    using _starting = handleSignals(cancellingSignals, (signal) => child.kill(signal))
+    await deliverSignals()
+  }
+  await using _forwarding = until === undefined ? forwardSignals(child) : undefined
   running = true
   const { exitCode, signal, code } = await child
   running = false
