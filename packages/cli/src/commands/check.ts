@@ -95,7 +95,7 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     const { flags, argv } = await this.parse(Check)
     using notices = holdNotices(flags.problems)
     const loaded = await this.readConfig(flags)
-    if (flags.all) return this.checkAll(loaded, flags, argv, notices)
+    if (flags.all) return await this.checkAll(loaded, flags, argv, notices)
     const given = this.settingsOfWords(loaded, flags, argv)
     const outputs = parseOutputs(given.output, formatsFor(given.output))
     const prepared = await prepare(loaded, given)
