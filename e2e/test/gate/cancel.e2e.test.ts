@@ -129,6 +129,7 @@ describe.concurrent('a signal at a fixed point', () => {
     },
   )
 
+  // Skipped only without namespaces, as above.
   it.skipIf(skippedFor(whyNoOwnNetwork())).for([
     ['SIGTERM', 'launching', 143],
     ['SIGHUP', 'launching', 129],
