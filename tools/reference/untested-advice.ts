@@ -100,8 +100,12 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
     findings: ['services/services-kept gone', 'services/services-kept removed'],
   },
   {
-    reason: 'The tests have no Kafka broker',
+    reason: 'The advice only leads to the logs of the nodes',
     findings: ['services/subscriptions-deliver idle'],
+  },
+  {
+    reason: 'The advice is followed on a real server in `dropped-events.e2e.test.ts`, which records no times',
+    findings: ['services/subscriptions-deliver events-dropped'],
   },
   {
     reason: 'The advice is followed on real servers in `call-advice.e2e.test.ts`, which records no times',

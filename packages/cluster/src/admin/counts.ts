@@ -1,8 +1,8 @@
 import { compareText } from '@restate-preflight/core'
-import { countOf, handlerKey, roundedSeconds } from '@restate-preflight/core/host'
-import type { InvocationStatus, OpenCalls } from '@restate-preflight/core/model'
+import { countOf, handlerKey, instantOf, roundedSeconds } from '@restate-preflight/core/host'
+import type { InvocationCounts, InvocationStatus, OpenCalls } from '@restate-preflight/core/model'
 import { maxIds, results } from './outcome-queries.ts'
-import { secondsSince } from './queries.ts'
+import { secondsSince, utcMs } from './queries.ts'
 
 /** The columns that name a handler and its deployment. */
 export interface HandlerRow {
@@ -82,6 +82,23 @@ export const openCallsIn = (rows: readonly CountRow[]): readonly OpenCalls[] =>
         },
       ]
     })
+
+/** The subscriptions that have created these calls. */
+export const findDeliveries = (
+  rows: readonly CountRow[],
+): Pick<InvocationCounts, 'delivering' | 'newestDeliveries'> => {
+  const newestMs = new Map<string, number>()
+  for (const { invoked_by: source, caller, created, last_created: newest = created } of rows)
+    if (source === 'subscription' && caller !== undefined)
+      newestMs.set(caller, Math.max(newestMs.get(caller) ?? 0, utcMs(newest)))
+  const delivering = [...newestMs.keys()].sort(compareText)
+  if (delivering.length === 0) return { delivering }
+  const newestDeliveries = delivering.map((subscription) => ({
+    subscription,
+    createdAt: instantOf(newestMs.get(subscription) ?? 0),
+  }))
+  return { delivering, newestDeliveries }
+}
 
 /** The rows of successful calls, by their key. */
 export const successesBy = (

@@ -5,7 +5,7 @@ import { countOf, instantOf, type serviceFacts } from '@restate-preflight/core/h
 import type { AdminApi, InvocationStatus } from '@restate-preflight/core/model'
 import type { CollectOptions } from '../options.ts'
 import { type AdminClient, lacksMemory } from './admin-client.ts'
-import { lastOf, openCallsIn, successesBy } from './counts.ts'
+import { findDeliveries, lastOf, openCallsIn, successesBy } from './counts.ts'
 import { readDeadlocks } from './deadlocks.ts'
 import { readFailedSteps } from './failed-steps.ts'
 import { withKnownSteps } from './call-lookups.ts'
@@ -119,13 +119,13 @@ export const serviceReads = (
     services,
     subscriptions,
     invocations: async () => {
-      const { counts: rows, nowMs } = await read()
-      const delivering = rows.flatMap((row) => (row.invoked_by === 'subscription' ? (row.caller ?? []) : []))
+      const { counts: rows, nowMs, sample } = await read()
       const successes = [...successesBy(rows, ({ service }) => service)].sort(([a], [b]) => compareText(a, b))
       return {
         open: openCallsIn(rows),
         succeeded: successes.map(([service, own]) => ({ service, lastSeconds: lastOf(own) })),
-        delivering: [...new Set(delivering)].sort(compareText),
+        ...findDeliveries(rows),
+        ...(sample && { isSample: true }),
         ...(rows.length > 0 && { now: instantOf(nowMs) }),
       }
     },

@@ -46,6 +46,7 @@ const names = {
   failedDownloads: 'restate_partition_store_snapshots_download_failed_total',
   uploads: 'restate_partition_store_snapshots_upload_total',
   failedUploads: 'restate_partition_store_snapshots_upload_failed_total',
+  kafkaEvents: 'restate_kafka_ingress_requests_total',
   poolUsage: 'restate_memory_pool_usage_bytes',
   poolCapacity: 'restate_memory_pool_capacity_bytes',
   snapshotAge: 'restate_partition_snapshot_age_seconds',
@@ -79,13 +80,14 @@ const wanted: ReadonlySet<string> = new Set([
     .flatMap((name) => [`${name}_sum`, `${name}_count`]),
 ])
 
-/** Exported only after a partition was blocked or has stopped, with a view of its partitions, after a write, an upload or a failed download, or since 1.7. */
+/** Exported only after a partition was blocked or has stopped, with a view of its partitions, after a write, an upload or a failed download, with a Kafka consumer, or since 1.7. */
 const onlySometimes: ReadonlySet<string> = new Set([
   names.blocked,
   names.stops,
   names.failedDownloads,
   names.uploads,
   names.failedUploads,
+  names.kafkaEvents,
   names.snapshotAge,
   names.blobFiles,
   names.puts,
@@ -115,6 +117,7 @@ export const toNodeMetrics = (text: string): NodeMetrics | null => {
     ...replicaErrorsIn(all),
     ...(failedDownloads > 0 && { failedDownloads }),
     ...(uploads.succeeded + uploads.failed > 0 && { uploads }),
+    ...countKafkaEvents(all),
     memoryPools: memoryPoolsIn(all),
     snapshotAgeSeconds: single(
       all(names.snapshotAge).filter(({ labels }) => labels.get('quantile') === '0.5'),
@@ -211,6 +214,17 @@ const replicaErrorsIn = (all: Samples): Pick<NodeMetrics, 'replicaErrors'> => {
   return errors.length === 0
     ? {}
     : { replicaErrors: Object.fromEntries(byPartition.map(([id, own]) => [id, total(own) ?? 0])) }
+}
+
+/** Since 1.7, there is a counter for each partition of the topic. */
+const countKafkaEvents = (all: Samples): Pick<NodeMetrics, 'kafkaEvents'> => {
+  const counters = Map.groupBy(
+    all(names.kafkaEvents),
+    ({ labels }) => labels.get('subscription') ?? 'unknown',
+  )
+  if (counters.size === 0) return {}
+  const kafkaEvents = [...counters].map(([subscription, own]) => ({ subscription, count: total(own) ?? 0 }))
+  return { kafkaEvents: kafkaEvents.toSorted((a, b) => compareText(a.subscription, b.subscription)) }
 }
 
 /** The quantiles of the duration cover the last 40 to 60 s, and are 0 without a write in that time. */

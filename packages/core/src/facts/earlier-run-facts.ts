@@ -46,6 +46,8 @@ export interface EarlierSnapshot {
   readonly terms?: readonly TermSample[]
   /** The services in the last run that saw any. Missing if none did, or if their loss was reported a day ago. */
   readonly services?: EarlierServices | undefined
+  /** Whether the events of each Kafka subscription have become calls, up to the current snapshot. Missing if none is followed. */
+  readonly subscriptions?: readonly SubscriptionProgress[] | undefined
   /** The losses that the run of the current snapshot has reported. Set once it has ended; missing in snapshots of older versions. */
   readonly reported?: { readonly setbacks: boolean; readonly replaced: boolean; readonly services: boolean }
 }
@@ -127,6 +129,26 @@ export interface EarlierServices {
   readonly peak: { readonly count: number; readonly seenAt: Instant }
   /** The first earlier run that has reported their loss. */
   readonly reportedAt?: Instant | undefined
+}
+
+/** What a Kafka subscription has read since its last call. */
+export interface SubscriptionProgress {
+  readonly id: string
+  /** When its newest call was created, by the clock of the server; null if no run has seen one. */
+  readonly lastCallAt: Instant | null
+  /** The events that it has read since then, as far as they were counted. */
+  readonly events: number
+  /** The number of intervals between two runs in which it has read them. */
+  readonly intervals: number
+  /** The counters with which the next run is compared. Missing until they were read some seconds after the last call. */
+  readonly counted?: { readonly at: Instant; readonly counters: readonly EventCounter[] }
+}
+
+/** The events that one process has read for a subscription since its start. */
+export interface EventCounter {
+  readonly node: string
+  readonly generation: number
+  readonly events: number
 }
 
 /** The parts of the metadata that are compared with a later snapshot, if they were ever read. */

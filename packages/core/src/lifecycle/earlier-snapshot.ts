@@ -11,6 +11,7 @@ import { nodeStateTable } from './node-states.ts'
 import { earlierMetadataOf } from './earlier-metadata.ts'
 import type { NodeState } from './state.ts'
 import { dropExpired, passOnLoss } from './reported-losses.ts'
+import { followSubscriptions } from './subscription-progress.ts'
 import { stageReached } from './transition.ts'
 import { editsUntil } from '../metadata/edits.ts'
 import { recentTerms } from '../members/elections.ts'
@@ -47,6 +48,7 @@ export const earlierSnapshotOf = (snapshot: Snapshot): EarlierSnapshot => {
     metadata: earlierMetadataOf(snapshot, before?.fingerprint === fingerprint ? before?.metadata : undefined),
     terms: recentTerms(termReadingOf(snapshot)),
     services: lastServices(snapshot, before?.services),
+    subscriptions: before?.subscriptions ?? followSubscriptions(snapshot, undefined),
   }
 }
 
@@ -93,6 +95,7 @@ export const withEarlierSnapshot = (snapshot: Snapshot, earlier: Snapshot): Snap
     ...summary,
     replaced: dropExpired(summary.replaced, snapshot.takenAt),
     services: dropExpired(summary.services, snapshot.takenAt),
+    subscriptions: followSubscriptions(snapshot, summary.subscriptions),
     edits: editsUntil(snapshot, lastRead, summary),
   }
   const fact = collectedAt(withSetbacks(compared, snapshot, lastRead), earlier.takenAt)

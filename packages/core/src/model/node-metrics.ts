@@ -19,6 +19,8 @@ export interface NodeMetrics {
   readonly failedDownloads?: number
   /** Missing until an upload of a snapshot has ended. */
   readonly uploads?: UploadCounts
+  /** The events that the process has read from Kafka for each subscription. Missing if it consumes for none. */
+  readonly kafkaEvents?: readonly { readonly subscription: string; readonly count: number }[]
   readonly memoryPools: readonly MemoryPoolMetrics[] | null
   /**
    * The median age of the latest snapshots, over the partitions of this node whose latest snapshot it knows. Null if there are none;

@@ -142,6 +142,10 @@ export interface InvocationCounts {
   readonly succeeded: readonly { readonly service: string; readonly lastSeconds: number }[]
   /** The IDs of the subscriptions that created a call that is open or still retained. */
   readonly delivering: readonly string[]
+  /** When each of them created its newest call. Missing if there are none, and in snapshots of older versions. */
+  readonly newestDeliveries?: readonly { readonly subscription: string; readonly createdAt: Instant }[]
+  /** Set if only a sample of the ended calls was read. */
+  readonly isSample?: true
   /** The time of the server when it counted. Missing if it has no calls, and in snapshots of older versions. */
   readonly now?: Instant
 }

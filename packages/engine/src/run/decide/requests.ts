@@ -3,7 +3,7 @@
  * @packageDocumentation
  */
 
-import { type FactDefinition, facts, type Snapshot } from '@restate-preflight/core'
+import { type FactDefinition, facts, type Snapshot, valueOf, valuesOf } from '@restate-preflight/core'
 import { neededFacts, originOf, wellKnownKeys } from '@restate-preflight/core/host'
 import { factsInDoubt } from '../confirm/derived-facts.ts'
 import type { ReadRequest } from '../../drive/timeline.ts'
@@ -31,7 +31,9 @@ export const recheckRequest = (first: Snapshot, due: readonly FoundDraft[], afte
   const withoutEpochs = !due.some(restsOnEpochs)
   const checks = new Set(due.map(({ planned }) => planned.check))
   const compared = factsInDoubt(first).flatMap(({ id }) => originOf(id).compares ?? [])
-  const needs = [...everyRunReads, ...neededFacts([...checks]), ...compared].filter(
+  const used = neededFacts([...checks])
+  const counters = restsOnKafkaCounters(first, used) ? [facts.metrics] : []
+  const needs = [...everyRunReads, ...used, ...compared, ...counters].filter(
     ({ id }) => !withoutEpochs || id !== facts.epoch.id,
   )
   return { ...fullRequest(needs, silentNodes(first, afterMs)), withoutEpochs, recheckAfterMs: afterMs }
@@ -42,6 +44,12 @@ export const briefRequest = (first: Snapshot): ReadRequest => {
   const request = recheckRequest(first, [], 0)
   return { ...request, needs: request.needs.difference(new Set([facts.probes.id])), isBrief: true }
 }
+
+/** The comparison with the earlier run counts Kafka events if a read has the metrics. Without them, a re-check would see no events. */
+const restsOnKafkaCounters = (first: Snapshot, used: Needs): boolean =>
+  used.some(({ id }) => id === facts.subscriptions.id) &&
+  valuesOf(first, facts.metrics).size > 0 &&
+  (valueOf(first, facts.earlierSnapshot)?.subscriptions ?? []).some(({ events }) => events > 0)
 
 /** Whether a finding depends on partition epochs. They are the most expensive part of a re-check. */
 const restsOnEpochs = ({ planned: { check }, draft: { evidence } }: FoundDraft): boolean =>

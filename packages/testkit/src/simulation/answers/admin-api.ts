@@ -109,7 +109,7 @@ export const adminRows = (
   nowMs: number,
 ): readonly object[] | undefined => {
   const { failingCalls = [], callsWithoutSlot = [], deadlockedCalls = [] } = shown
-  const { open = [], delivering = [] } = shown.invocations ?? {}
+  const { open = [], delivering = [], newestDeliveries } = shown.invocations ?? {}
   const ago = (seconds: number): string => instantOf(nowMs - seconds * 1_000)
   const now = ago(0)
   const columnsOf = ({ service, handler, deployment, count, example }: Calls) => ({
@@ -160,6 +160,7 @@ export const adminRows = (
           status: 'completed',
           count: 0,
           last_ms: 0,
+          created: newestDeliveries?.find(({ subscription }) => subscription === id)?.createdAt ?? now,
           now,
         })),
       ]
