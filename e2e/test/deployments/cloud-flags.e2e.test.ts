@@ -4,7 +4,10 @@ import { withHost } from '../../src/hosts-file.ts'
 import { runInOwnNetwork } from '../../src/own-network.ts'
 import { binary, fixture } from '../../src/preflight.ts'
 
-const hosts = await withHost('201k0.env.eu.restate.cloud tunnel.eu.restate.cloud', ['http://127.0.0.1'])
+const hosts = await withHost(
+  '201k0.env.eu.restate.cloud tunnel.eu.restate.cloud iamcredentials.googleapis.com',
+  ['http://127.0.0.1'],
+)
 const skipped = skippedFor(whyNoOwnNetwork([...hosts, 'true']))
 
 // Skipped only if there can be no network namespace, and never with CI=true.
@@ -26,4 +29,27 @@ it.skipIf(skipped)('Restate understands --gcp-* and --tunnel-name', async () => 
     tunnel: { exitCode: 0 },
     otherTunnel: no('Restate cannot reach the endpoint', '503', 'tunnel'),
   })
+})
+
+interface Comparison {
+  readonly line: string
+  readonly planned: readonly object[]
+  readonly actual: readonly object[]
+  readonly printed: string
+}
+
+it.skipIf(skipped)('a custom rule reads a planned deployment as it is after the registration', async () => {
+  const program = new URL('./planned-deployment.ts', import.meta.url)
+  const { stdout } = await runInOwnNetwork(program, [binary(), fixture('')], hosts)
+  const comparisons = JSON.parse(stdout) as readonly Comparison[]
+  expect(comparisons).toHaveLength(12)
+  for (const { line, planned, actual, printed } of comparisons) {
+    // Restate chooses the time, and the ID of a new deployment.
+    const chosen = {
+      createdAt: expect.any(String) as string,
+      ...(!line.includes('--force') && { id: 'dp_new' }),
+    }
+    expect.soft(planned, line).toEqual(actual.with(-1, { ...actual.at(-1), ...chosen }))
+    expect.soft(printed, line).not.toContain('s3cr3t')
+  }
 })

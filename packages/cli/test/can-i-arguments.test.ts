@@ -32,6 +32,17 @@ describe('the arguments of can-i', () => {
     })
   })
 
+  it('show the options of the deployment to custom checks, without the values of headers', () => {
+    const flags = { 'extra-header': ['X-Key=s3cr3t'], metadata: ['release=3', 'db=https://u:s3cr3t@db'] }
+    const { question } = questionIn('register http://cart?key=s3cr3t', flags)
+    expect(question).toHaveProperty('options', {
+      flags: ['--metadata=db=***', '--metadata=release=3'],
+      headerNames: ['x-key'],
+      isAddressPartial: true,
+    })
+    expect(JSON.stringify(question)).not.toContain('s3cr3t')
+  })
+
   it('take the flags of restate deployments register', () => {
     const flags = { 'gcp-audience': 'cart', metadata: ['commit=a=b'], force: true }
     expect(questionIn('register https://cart', flags)).toMatchObject({

@@ -55,8 +55,10 @@ export const deploymentsIn = (body: unknown): readonly Deployment[] =>
     }))
     .sort((a, b) => Date.parse(a.createdAt) - Date.parse(b.createdAt) || compareText(a.id, b.id))
 
-/** A forced registration drops every option that it does not repeat. */
-const optionsOf = (raw: RawDeployment): Pick<Deployment, 'flags' | 'headerNames' | 'isAddressPartial'> => {
+/** The options of a deployment without secrets. A forced registration drops every option that it does not repeat. */
+export const optionsOf = (
+  raw: RawConnection,
+): Pick<Deployment, 'flags' | 'headerNames' | 'isAddressPartial'> => {
   const token = raw.auth?.GoogleIdToken
   const valued = {
     'assume-role-arn': raw.assume_role_arn,

@@ -7,6 +7,7 @@ export { readBothManifests } from './both-manifests.ts'
 export { openCallReader } from './call-reader.ts'
 export { type Candidate, parseDeploymentAddress } from './candidate.ts'
 export { parseManifest, type UncheckedManifest } from './manifest.ts'
+export { predictOptions } from './planned-options.ts'
 export type { ManifestSource } from './registration.ts'
 export { throughTunnel } from './tunnel.ts'
 export {

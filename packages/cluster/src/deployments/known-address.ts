@@ -60,5 +60,6 @@ export const respelled = (candidate: Candidate): Candidate | null => {
   }
 }
 
-const audienceOf = ({ idToken, shown }: Candidate): string =>
+/** The audience of the ID token, as Restate registers it. */
+export const audienceOf = ({ idToken, shown }: Candidate): string =>
   idToken?.audience ?? shown.replace(/(?<=:\/\/[^/]*)\/.*/s, '')

@@ -16,13 +16,15 @@ import { judgeStep, type StepResults } from '@restate-preflight/engine/parts'
 import { type BreakingChange, breakingChanges } from './breaking-changes.ts'
 import { handlerPairs, type Pair, pairsOf, signsOfOtherCode } from './changes.ts'
 import { type CheckResults, type CustomChecks, runCustomChecks } from './custom-checks.ts'
-import { registryAfter } from './registry-after.ts'
+import { type PlannedOptions, registryAfter } from './registry-after.ts'
 import { type Use, usesIn } from './uses.ts'
 
 export interface RegisterQuestion extends CustomChecks {
   readonly step: 'register'
   /** The URL or ARN without secrets; null for a manifest alone. */
   readonly address: string | null
+  /** What the deployment will be registered with. Default: no options. */
+  readonly options?: PlannedOptions | undefined
   /** The names of the consequences that do not prevent a yes. */
   readonly accept: readonly string[]
   /** How long ago a call can have been made to count as use, in milliseconds. Default: one day, for which Restate retains calls. */
@@ -77,7 +79,7 @@ export interface Known {
 }
 
 export const registerSituation = (snapshot: Snapshot, question: RegisterQuestion): RegisterSituation => {
-  const { force = false, usedWithinMs = dayMs } = question
+  const { force = false, usedWithinMs = dayMs, options = {} } = question
   const { outcome, latest = [] } = valueOf(snapshot, deploymentFacts.registration) ?? {}
   const open = valueOf(snapshot, facts.invocations)?.open ?? []
   const known = outcome?.kind === 'known' ? knownOf(outcome, latest, open, question) : undefined
@@ -96,7 +98,7 @@ export const registerSituation = (snapshot: Snapshot, question: RegisterQuestion
   const sdk = sdkOf(sdkHeader)
   const after = isUnchanged
     ? undefined
-    : registryAfter(snapshot, { manifest, services, id: known?.id, address: question.address })
+    : registryAfter(snapshot, { manifest, services, id: known?.id, address: question.address, options })
   const names = manifest?.services.map(({ name }) => name) ?? []
   return {
     snapshot,

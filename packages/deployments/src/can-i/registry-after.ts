@@ -14,35 +14,44 @@ import type { Deployment, Handler, RetryPolicy, Service } from '@restate-preflig
 import type { Pair } from './changes.ts'
 import { builtInMs } from './settings.ts'
 
+/** The fields of a deployment that follow from the arguments of its registration. */
+export type PlannedOptions = Pick<Deployment, 'flags' | 'headerNames' | 'isAddressPartial'>
+
 interface RegistryChange {
   readonly manifest: Manifest
   readonly services: readonly Pair<ServiceContract>[]
   /** The deployment that is overwritten. */
   readonly id: string | undefined
   readonly address: string | null
+  readonly options: PlannedOptions
 }
 
 /** A snapshot whose services and deployments are those after the registration. A fact that could not be read stays as it is. */
 export const registryAfter = (snapshot: Snapshot, change: RegistryChange): Snapshot => {
   const { manifest, id = 'dp_new', address } = change
-  const { endedAt } = snapshot
   const [services, deployments] = [valueOf(snapshot, facts.services), valueOf(snapshot, facts.deployments)]
   const replaced = new Set(change.services.map(({ name }) => name))
   const revisions = new Map(services?.map(({ name, revision }) => [name, revision]))
+  const added = manifest.services
+    .map((one) => serviceOf(one, id, (revisions.get(one.name) ?? 0) + 1))
+    .sort(byName)
   const nextServices =
-    services &&
-    [
-      ...services.filter(({ name }) => !replaced.has(name)),
-      ...manifest.services.map((one) => serviceOf(one, id, (revisions.get(one.name) ?? 0) + 1)),
-    ].sort((a, b) => compareText(a.name, b.name))
-  const nextDeployments =
-    address === null
-      ? undefined
-      : deployments && [
-          ...deployments.filter((one) => one.id !== id),
-          deploymentOf(manifest, id, address, endedAt),
-        ]
-  return withRegistry(snapshot, nextServices, nextDeployments)
+    services && [...services.filter(({ name }) => !replaced.has(name)), ...added].sort(byName)
+  if (address === null || deployments === undefined) return withRegistry(snapshot, nextServices, undefined)
+  const deployment: Deployment = {
+    id,
+    kind: address.startsWith('arn:') ? 'lambda' : 'http',
+    // Restate adds a slash to a URL without a path.
+    address: address.replace(/:\/\/[^/]*$/, '$&/'),
+    createdAt: snapshot.endedAt,
+    minProtocol: manifest.minProtocol,
+    maxProtocol: manifest.maxProtocol,
+    sdk: manifest.sdk,
+    services: added.map(({ name }) => name),
+    revisions: added.map(({ revision }) => revision),
+    ...change.options,
+  }
+  return withRegistry(snapshot, nextServices, [...deployments.filter((one) => one.id !== id), deployment])
 }
 
 /** A snapshot without these services and their deployments. */
@@ -68,17 +77,7 @@ const withRegistry = (
   })
 }
 
-/** Restate adds a slash to a URL without a path. */
-const deploymentOf = (manifest: Manifest, id: string, address: string, createdAt: string): Deployment => ({
-  id,
-  kind: address.startsWith('arn:') ? 'lambda' : 'http',
-  address: address.replace(/:\/\/[^/]*$/, '$&/'),
-  createdAt,
-  minProtocol: manifest.minProtocol,
-  maxProtocol: manifest.maxProtocol,
-  sdk: manifest.sdk,
-  services: manifest.services.map(({ name }) => name),
-})
+const byName = (a: Service, b: Service): number => compareText(a.name, b.name)
 
 const serviceOf = (contract: ServiceContract, deployment: string, revision: number): Service => {
   const { times, retries, retryPolicy, handlers, ...same } = contract

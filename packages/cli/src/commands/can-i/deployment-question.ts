@@ -5,6 +5,7 @@ import {
   type ManifestSource,
   parseDeploymentAddress,
   parseManifest,
+  predictOptions,
   throughTunnel,
   type UncheckedManifest,
 } from '@restate-preflight/cluster/deployments'
@@ -77,6 +78,7 @@ const registration = (
   const question = {
     step: 'register',
     address: candidate?.shown ?? null,
+    options: candidate && predictOptions(candidate),
     accept,
     usedWithinMs,
     isManifestGiven: manifest !== undefined,
