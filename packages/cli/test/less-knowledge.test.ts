@@ -3,7 +3,7 @@ import { defineCheck, definePlugin, facts, type Snapshot, valueOf } from '@resta
 import { deploymentFacts, type Recording } from '@restate-preflight/core/host'
 import { canIDeployment, type DeploymentQuestion, verify } from '@restate-preflight/deployments'
 import { conditionOf, planChecks, recordedSource, type Report, waitFor } from '@restate-preflight/engine'
-import { canI, type CanIReport } from '@restate-preflight/maintenance'
+import { canI, type CanIReport, judgeVersionChange } from '@restate-preflight/maintenance'
 import { canIConfigure } from '@restate-preflight/node-settings'
 import { headlineOf, pretty, statusPretty } from '@restate-preflight/reporters'
 import { clusterBuilder, deployment, outcomes, service } from '@restate-preflight/testkit'
@@ -258,7 +258,15 @@ const commands: Readonly<Record<string, Command>> = {
     const applied = new Map(Object.entries(given).map(([key, value]) => [key, { value, origin: null }]))
     const examinations = [{ version: '1.8.1', problems: [], notes: [], applied }]
     return notesOfYes(
-      await canIConfigure({ ...live(reads), files: [], settings: 2, examinations, accept: [], hostName: '' }),
+      await canIConfigure({
+        ...live(reads),
+        files: [],
+        settings: 2,
+        examinations,
+        accept: [],
+        hostName: '',
+        judgeVersion: judgeVersionChange,
+      }),
     )
   },
 }

@@ -16,6 +16,9 @@ import type { Modelled } from '../can-i/situation.ts'
 /** Why an upgrade is refused, and the way out. */
 export type UpgradeRefusal = Pick<Judged, 'because' | 'nextSteps'>
 
+/** What the rules about versions judge. */
+export type VersionSituation = Pick<Modelled, 'parts' | 'snapshot' | 'question'>
+
 /** Whether a text is a version such as `1.8.1`. */
 export const isVersion = (text: string): boolean => parse(text) !== null
 
@@ -114,7 +117,10 @@ const upgradeByHand = {
 }
 
 /** A node that does not report its version may be more than one minor version behind, and would then not start. */
-export const versionUnknown = ({ parts: { configuration, nameOf }, question }: Modelled): Judged | null => {
+export const versionUnknown = ({
+  parts: { configuration, nameOf },
+  question,
+}: VersionSituation): Judged | null => {
   const names = configuration.nodes.flatMap(({ id, binaryVersion }) =>
     binaryVersion === null ? nameOf(id) : [],
   )

@@ -11,12 +11,11 @@ import {
 import { changeCalls, rejectedDeployments, selectionOf } from '@restate-preflight/core/helpers'
 import { countOf, storedCalls, toAction } from '@restate-preflight/core/host'
 import { type Judged, noDetails, sameQuestion } from '../can-i/question.ts'
-import type { Modelled } from '../can-i/situation.ts'
 import { endedProtocol, mayHaveEndedCalls, whyUncounted } from './ended-calls.ts'
-import { pathRefusal, type UpgradeRefusal } from './path.ts'
+import { pathRefusal, type UpgradeRefusal, type VersionSituation } from './path.ts'
 
 /** Null if nothing that was read forbids the new version. */
-export const versionUnsupported = (situation: Modelled): Judged | null => {
+export const versionUnsupported = (situation: VersionSituation): Judged | null => {
   const { parts, snapshot, question } = situation
   const { to, nodes } = question
   if (to === undefined) return null
@@ -37,7 +36,7 @@ export const versionUnsupported = (situation: Modelled): Judged | null => {
 }
 
 /** The new version ends certain calls for good, and it could not be read whether there are any. */
-export const callsUnread = ({ parts, snapshot, question }: Modelled): Judged | null => {
+export const callsUnread = ({ parts, snapshot, question }: VersionSituation): Judged | null => {
   const { step, to } = question
   if (step !== 'upgrade' || to === undefined) return null
   const protocol = endedProtocol(snapshot, to)

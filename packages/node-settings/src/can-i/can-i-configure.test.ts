@@ -39,6 +39,7 @@ const ask = ({ given = {}, problems = [], cluster, accept = [], hostName = 'lapt
     accept,
     source: cluster === undefined ? null : sourceOf(cluster).source,
     hostName,
+    judgeVersion: () => Promise.reject(new Error('there is no image')),
     signal: new AbortController().signal,
     clock: testClock().clock,
   })

@@ -16,9 +16,10 @@ import {
   type SnapshotSource,
 } from '@restate-preflight/engine'
 import { everyRunReads, exitCodeByAnswer, fullRequest, operatorNotes } from '@restate-preflight/engine/parts'
-import { compareWithCluster } from './compare-with-cluster.ts'
+import { type ClusterFit, compareWithCluster } from './compare-with-cluster.ts'
 import type { CanIConfigureReport, SettingProblem } from './configure-report.ts'
 import type { Examination } from './examination.ts'
+import { compareImage, type VersionJudge } from './image-version.ts'
 
 export interface CanIConfigureInput extends Pick<CanIConfigureReport, 'tool' | 'files' | 'settings'> {
   /** One for each server that the files define. */
@@ -29,6 +30,7 @@ export interface CanIConfigureInput extends Pick<CanIConfigureReport, 'tool' | '
   readonly source: SnapshotSource | null
   /** The name of this machine, which is the default name of a node on it. */
   readonly hostName: string
+  readonly judgeVersion: VersionJudge
   readonly signal: AbortSignal
   readonly clock: Clock
 }
@@ -39,8 +41,12 @@ export const canIConfigure = async (input: CanIConfigureInput): Promise<CanIConf
   const applied = examinations.flatMap((one) => one.applied ?? [])
   const isRefused = applied.length < examinations.length
   const snapshot = isRefused ? undefined : await source?.collect({ ...request, signal })
-  const comparisons =
-    snapshot === undefined ? [] : applied.map((one) => compareWithCluster(one, snapshot, input.hostName))
+  const comparisons: ClusterFit[] = []
+  if (source !== null && snapshot !== undefined) {
+    for (const one of applied) comparisons.push(compareWithCluster(one, snapshot, input.hostName))
+    for (const one of examinations)
+      comparisons.push(await compareImage(one, { source, snapshot, signal }, input.judgeVersion))
+  }
   const problems = distinct([...examinations, ...comparisons].flatMap((one) => one.problems)).toSorted(
     (a, b) =>
       rules[a.rule].rank - rules[b.rule].rank ||
@@ -53,6 +59,9 @@ export const canIConfigure = async (input: CanIConfigureInput): Promise<CanIConf
   const answer = first === undefined ? 'yes' : rules[first.rule].answer
   const cluster = snapshot && valueOf(snapshot, facts.nodesConfiguration)
   const needless = isRefused ? [] : accept.filter((key) => !problems.some((one) => one.key === key))
+  const steps = comparisons.flatMap((one) =>
+    one.problems.some((own) => blockers.includes(own)) ? one.steps : [],
+  )
   return {
     schemaVersion: reportSchemaVersion,
     tool: input.tool,
@@ -83,7 +92,7 @@ export const canIConfigure = async (input: CanIConfigureInput): Promise<CanIConf
       ...distinct(examinations.flatMap(({ notes }) => notes)),
       ...needless.map((key) => `--accept ${key} matches no problem.`),
     ],
-    nextSteps: [...stepsFor(blockers), ...(comparisons[0]?.steps ?? [])].map(toAction),
+    nextSteps: [...stepsFor(blockers), ...distinct(steps)].map(toAction),
   }
 }
 
@@ -110,6 +119,7 @@ interface SettingRule {
 const rules: Readonly<Record<SettingProblem['rule'], SettingRule>> = {
   'file-refused': { rank: 0, answer: 'no', canBeAccepted: false },
   'value-refused': { rank: 1, answer: 'no', canBeAccepted: false },
+  'version-unsupported': { rank: 2, answer: 'no', canBeAccepted: true },
   'cut-off-from-data': { rank: 2, answer: 'no', canBeAccepted: true },
   'cluster-splits': { rank: 2, answer: 'no', canBeAccepted: true },
   'key-ignored': { rank: 3, answer: 'no', canBeAccepted: true },
@@ -117,6 +127,7 @@ const rules: Readonly<Record<SettingProblem['rule'], SettingRule>> = {
   'not-finished': { rank: 4, answer: 'unknown', canBeAccepted: false },
   'cluster-unread': { rank: 5, answer: 'unknown', canBeAccepted: false },
   'node-name-unknown': { rank: 6, answer: 'unknown', canBeAccepted: true },
+  'version-unknown': { rank: 6, answer: 'unknown', canBeAccepted: true },
 }
 
 const acceptedAs = ({ rule, key }: SettingProblem): string | null => (rules[rule].canBeAccepted ? key : null)
@@ -144,6 +155,10 @@ const becauseOf = (
       return `${restate} would not start with ${first.file ?? 'these files'}`
     case 'value-refused':
       return `${restate} would not start. It refuses ${share(refused)}${ignored > 0 ? `, and ignores ${ignored}` : ''}`
+    case 'version-unsupported':
+      return 'the cluster cannot be upgraded to the version of the image'
+    case 'version-unknown':
+      return 'it is not known whether the cluster can be upgraded to the version of the image'
     case 'cut-off-from-data':
       return 'the node would be cut off from its data'
     case 'cluster-splits':

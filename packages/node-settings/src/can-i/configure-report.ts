@@ -37,14 +37,16 @@ export interface SettingProblem {
   readonly rule:
     | 'file-refused'
     | 'value-refused'
+    | 'version-unsupported'
     | 'cut-off-from-data'
     | 'cluster-splits'
     | 'key-ignored'
     | 'value-ignored'
     | 'node-name-unknown'
+    | 'version-unknown'
     | 'cluster-unread'
     | 'not-finished'
-  /** The key with its tables, or the name of the variable; null if the problem is not about one setting. */
+  /** The key with its tables, the name of the variable, or `image`; null if the problem is not about one setting. */
   readonly key: string | null
   /** Where the setting is. Both are null if it is not set. */
   readonly file: string | null

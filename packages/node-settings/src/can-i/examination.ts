@@ -8,6 +8,16 @@ export interface Examination {
   readonly notes: readonly string[]
   /** The settings that the server would run with, by key; null if it refuses the configuration. They can be secrets. */
   readonly applied: ReadonlyMap<string, AppliedSetting> | null
+  /** Missing if the files name no image of Restate with a version. */
+  readonly image?: Image | undefined
+}
+
+/** An image of Restate whose tag is a version. */
+export interface Image extends Pick<Origin, 'file' | 'line'> {
+  /** Without its digest. */
+  readonly name: string
+  /** `1.8` or `1.8.1`, without a prefix or a suffix. */
+  readonly tag: string
 }
 
 /** A setting in the output of `--dump-config`. */

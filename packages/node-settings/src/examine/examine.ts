@@ -1,6 +1,7 @@
 import { list } from '@restate-preflight/core'
-import { type Examination, placeOf, settingProblem } from '../can-i/examination.ts'
+import { type Examination, type Image, placeOf, settingProblem } from '../can-i/examination.ts'
 import type { SettingProblem } from '../can-i/configure-report.ts'
+import { hasTag } from '../can-i/image-version.ts'
 import { type Dropped, droppedIn } from './dropped-settings.ts'
 import { ignoredAmong } from './ignored-settings.ts'
 import { meantKeys } from './meant-keys.ts'
@@ -20,7 +21,8 @@ export const examineConfiguration = async (
   const { toml, invalid, fix } = configuration
   // The first run is alone, because it may download the program.
   const version = await server.version()
-  const notes = [...imageNotes(configuration, version), ...configuration.notes]
+  const image = findImage(configuration)
+  const notes = [...imageNotes(image, version), ...configuration.notes]
   const refused = (problems: readonly SettingProblem[], ...more: readonly string[]): Examination => ({
     version,
     problems,
@@ -80,17 +82,23 @@ export const examineConfiguration = async (
       ...notes,
     ],
     applied: first.kind === 'refusal' ? null : appliedIn(values),
+    image,
   }
 }
 
-/** Versions differ in the keys that they read. A tag such as `1.8` stands for each of its patch versions. */
-const imageNotes = ({ image }: Configuration, version: string): readonly string[] => {
+const findImage = ({ image }: Configuration): Image | undefined => {
   const [name, tag] =
     /^(?:[\w.:/-]+\/)?restate(?:-server)?:v?(\d+\.\d+(?:\.\d+)?)[\w.-]*/.exec(image?.text ?? '') ?? []
-  if (image === undefined || tag === undefined || `${version.replace(/-.*/, '')}.`.startsWith(`${tag}.`))
-    return []
+  if (image === undefined || name === undefined || tag === undefined) return undefined
+  return { file: image.file, line: image.line, name, tag }
+}
+
+/** Versions differ in the keys that they read. */
+const imageNotes = (image: Image | undefined, version: string): readonly string[] => {
+  if (image === undefined || hasTag(version, image.tag)) return []
+  const { file, line, name, tag } = image
   return [
-    `${image.file}:${image.line} runs Restate ${tag}, but this answer is for ${version}. To test ${tag}, ask again with --server 'docker run ${name}'`,
+    `${file}:${line} runs Restate ${tag}, but this answer is for ${version}. To test ${tag}, ask again with --server 'docker run ${name}'`,
   ]
 }
 

@@ -3,6 +3,7 @@ import type { Settings } from '@restate-preflight/config'
 import { counted, PreflightError } from '@restate-preflight/core'
 import { isBuiltin } from '@restate-preflight/core/host'
 import { systemClock } from '@restate-preflight/engine'
+import { judgeVersionChange } from '@restate-preflight/maintenance'
 import {
   canIConfigure,
   canIConfigureForCi,
@@ -62,6 +63,7 @@ export const answerAboutConfiguration = async (
     accept,
     source,
     hostName: hostname(),
+    judgeVersion: judgeVersionChange,
     signal: run.signal,
     clock: systemClock,
   })
