@@ -6,6 +6,7 @@ import { check, problems } from '../../src/preflight.ts'
 import { isRepeat } from '../../src/versions-of-run.ts'
 import { experimentalSwitches, gate, limitRows, setups, ways } from './healthy-setups.ts'
 import { type BatchShop, type Shop, startShop, startWithBatch } from './shop.ts'
+import { drainWest } from './two-regions.ts'
 import { byAdminApi, byNode, withRefusals, withSlowCounts } from './ways-in.ts'
 
 const setupsOfStage = setups.filter(({ repeats }) => isRepeat === (repeats !== undefined))
@@ -32,7 +33,16 @@ describe.for(setupsOfStage)('Restate $version with $title', (setup) => {
     },
   )
 
-  const { repeats } = setup
+  const { repeats, drainedRows } = setup
+  if (drainedRows !== undefined)
+    it('passes while one region is drained', async () => {
+      await drainWest(shop.cluster)
+      for (const [command, way] of drainedRows) {
+        const { exitCode, text } = await shop.run(command, ways[way])
+        expect(exitCode, text).toBe(0)
+      }
+    })
+
   if (repeats !== undefined)
     it(`has no finding in ${repeats} checks, with calls to each partition through each node`, async () => {
       const { cluster, developer, partitions } = shop

@@ -19,6 +19,8 @@ export type Row = readonly [command: string, way: keyof typeof ways, shows?: Reg
 interface Setup extends Layout {
   readonly title: string
   readonly rows: readonly Row[]
+  /** The rows for the time after one of two regions was drained. */
+  readonly drainedRows?: readonly Row[]
   /** How many checks under load must have no finding above info. Such a set-up only runs in the stage `repeats`. */
   readonly repeats?: number
 }
@@ -75,6 +77,24 @@ export const setups: readonly Setup[] = [
     env: patientGossip,
     rows: profileRows(0),
     repeats: 20,
+  },
+  {
+    title: 'a bucket for each of two regions',
+    version: defaultVersion,
+    nodes: 4,
+    partitions: 2,
+    env: patientGossip,
+    hasRegions: true,
+    // An audit rightly reports that the metadata store needs both regions.
+    rows: [
+      [
+        'check default',
+        'a node',
+        /NOTE Snapshots must be copied between the regions east and west within 10m/,
+      ],
+      [gate, 'a node'],
+    ],
+    drainedRows: [[gate, 'a node']],
   },
   {
     title: 'every experimental switch',

@@ -13,6 +13,7 @@ import { expect, vi } from 'vitest'
 import { eventually } from '../../src/eventually.ts'
 import { apartFromPace, preflight } from '../../src/preflight.ts'
 import { serveGeneratedSchema, serveInOnePiece } from './endpoints.ts'
+import { planRegions, replicationOverRegions } from './two-regions.ts'
 import type { WayIn } from './ways-in.ts'
 
 export interface Layout {
@@ -20,6 +21,8 @@ export interface Layout {
   readonly nodes: number
   readonly partitions?: number
   readonly env?: Readonly<Record<string, string>>
+  /** Whether the nodes are in two regions, with a bucket each. */
+  readonly hasRegions?: true
 }
 
 export interface Shop {
@@ -42,11 +45,12 @@ export interface BatchShop extends Shop {
 const cart = service({ name: 'Cart', handlers: { add: (context: Context) => context.run('price', () => 1) } })
 
 export const startShop = async (
-  { version, nodes, partitions = 4, env = {} }: Layout,
+  { version, nodes, partitions = 4, env = {}, hasRegions }: Layout,
   running: AsyncDisposableStack,
 ): Promise<Shop> => {
-  const cluster = running.use(await startCluster({ driver: 'processes', version, nodes, env }))
-  await cluster.provision({ partitions })
+  const planned = hasRegions ? await planRegions(nodes, running) : nodes
+  const cluster = running.use(await startCluster({ driver: 'processes', version, nodes: planned, env }))
+  await cluster.provision({ partitions, ...(hasRegions && replicationOverRegions) })
   // The queries of this wait need memory, and a single node has no leaders to move.
   if (nodes > 1) await cluster.waitUntilServing()
   const developer = developerAt(cluster.node('n1'))

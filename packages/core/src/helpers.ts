@@ -28,6 +28,11 @@ export { newestView } from './cluster/newest-view.ts'
 export { newestRaftConfiguration, raftConfigurations, raftMembers } from './cluster/raft.ts'
 export { loopingNodes } from './cluster/restart-loop.ts'
 export { logServerReadiness } from './cluster/role-readiness.ts'
+export {
+  compareDestinations,
+  readTrimDelayMs,
+  type SnapshotDestinations,
+} from './cluster/snapshot-destinations.ts'
 export { type SplitPartition, splitPartitions, startsOnOneNode } from './cluster/split-logs.ts'
 export { errorName } from './error/meaning.ts'
 export { isGatewayFailure } from './error/silence.ts'

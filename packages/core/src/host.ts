@@ -9,6 +9,7 @@ export { type Move, moveOf, withoutOtherCaveats } from './calls/moves.ts'
 export { commandText, redirectionText } from './advice/command.ts'
 export { isWrite, listEffects } from './advice/command-effects.ts'
 export { cautionFor } from './advice/dangerous-steps.ts'
+export { trimsAtOnce } from './advice/delayed-trims.ts'
 export { findDownNodes, keepSafeSteps } from './advice/safe-steps.ts'
 export { findHoldings, isDrained, nodesetOf } from './cluster/holdings.ts'
 export {

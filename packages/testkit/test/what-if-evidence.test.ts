@@ -112,6 +112,23 @@ describe('another node can start a partition', () => {
       builder.set(facts.settings, { 'worker.snapshots.destination': destination }, `N${index + 1}`)
     expect(answerWithout(1, builder)).toBe(answer)
   })
+
+  it.each([
+    ['yes', '10m'],
+    ['no', null],
+  ])('%s, with a trimmed log, a bucket for each region, and the trim delay %s', (answer, delay) => {
+    const builder = onlyOnFirst('30')
+      .set(facts.trimPoint, '30', '0')
+      .change(facts.nodesConfiguration, (own) => ({
+        ...own,
+        nodes: own.nodes.map((node) => ({ ...node, location: node.id === 1 ? 'east' : 'west' })),
+      }))
+    for (const [index, destination] of ['s3:#1', 's3:#2', 's3:#2'].entries()) {
+      const settings = { 'worker.snapshots.destination': destination, 'worker.trim-delay-interval': delay }
+      builder.set(facts.settings, settings, `N${index + 1}`)
+    }
+    expect(answerWithout(1, builder)).toBe(answer)
+  })
 })
 
 describe('the next segment of a log includes the node of the new leader', () => {

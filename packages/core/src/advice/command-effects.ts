@@ -81,6 +81,9 @@ export const isWrite = (step: ActionText): boolean =>
 export const listRestatectlCalls = (step: ActionText): readonly (readonly string[])[] =>
   findCalls(commandOf(draftOf(step)) ?? '')
 
+/** Whether an argument of `snapshots create` also trims the log. */
+export const isTrimFlag = (arg: string): boolean => /^(?:--trim-log|-[vqy]*t)/.test(arg)
+
 const findCalls = (command: Command | string): readonly (readonly string[])[] => {
   if (typeof command === 'string') return findCallsInScript(command)
   const { program, args, input = '' } = command
@@ -109,8 +112,7 @@ const findEffect = (args: readonly string[]): CommandEffect => {
   const given = [group === 'ms' ? 'metadata-server' : group, ...rest]
   const row = rows.find(({ words }) => words.every((word, index) => given[index] === word))
   if (row === undefined) return unknown
-  const hasTrimFlag = args.some((arg) => /^(?:--trim-log|-[vqy]*t)/.test(arg))
-  return group === 'snapshots' && hasTrimFlag ? trims : row.effect
+  return group === 'snapshots' && args.some(isTrimFlag) ? trims : row.effect
 }
 
 /** The flags that can come before a subcommand, and are followed by their value. */

@@ -16,6 +16,7 @@ import { type ActionDraft, type ActionText, commandOf, draftOf } from './action.
 import { isWrite, listEffects, listRestatectlCalls } from './command-effects.ts'
 import { preflight } from './command.ts'
 import { type Basis, cautionFor, withoutDanger } from './dangerous-steps.ts'
+import { delayTrims } from './delayed-trims.ts'
 import { askAboutUnknownState } from './unknown-states.ts'
 
 /** What some steps are for. */
@@ -38,7 +39,7 @@ export const keepSafeSteps = (
 ): readonly ActionText[] => {
   const cautious = withoutDanger(steps, cautionFor(snapshot, purpose.finding))
   const before = findPrerequisite(cautious, snapshot, purpose)
-  if (before === null) return cautious
+  if (before === null) return delayTrims(cautious, snapshot, purpose.leaving ?? new Set())
   // Steps build on the writes before them.
   const firstWrite = cautious.findIndex(isWrite)
   return [before, ...cautious.filter((step, index) => index < firstWrite || isQuestion(step))]

@@ -68,6 +68,7 @@ export const settingKinds = {
   'worker.snapshots.num-retained': 'plain',
   'worker.snapshots.snapshot-interval': 'plain',
   'worker.snapshots.snapshot-interval-num-records': 'plain',
+  'worker.trim-delay-interval': 'plain',
   'worker.use-multi-db-layout': 'plain',
 } as const satisfies { readonly [key: string]: 'plain' | 'place' }
 

@@ -8,7 +8,7 @@ import { agree, list } from '../words/words.ts'
 import { admitLogServers, admitWorkers, isLeaving } from './kept-out.ts'
 import { segmentAfter } from './next-segment.ts'
 import type { ClusterParts } from './parts-of.ts'
-import { destinationOf } from './snapshots.ts'
+import { areCopied, destinationOf } from './snapshots.ts'
 import type { Loss } from './without.ts'
 
 /** What to change so that a single node no longer causes this loss. */
@@ -73,7 +73,7 @@ const shareSnapshots = (parts: ClusterParts): readonly Action[] => {
     .filter(isActiveWorker)
     .map(({ id }) => destinationOf(parts, id))
     .filter((destination) => destination !== undefined)
-  return new Set(destinations).size < 2
+  return new Set(destinations).size < 2 || areCopied(parts)
     ? []
     : [
         {

@@ -1,4 +1,5 @@
-import { replicasIn } from '../facts/derived.ts'
+import { compareDestinations } from '../cluster/snapshot-destinations.ts'
+import { derived, replicasIn } from '../facts/derived.ts'
 import { nodeKey } from '../snapshot/snapshot.ts'
 import type { ClusterParts } from './parts-of.ts'
 
@@ -10,12 +11,12 @@ export const destinationOf = (
 
 /**
  * The last LSN of the latest snapshot that all of these workers would find; null if there is none. A worker with another repository, or without
- * one, starts with an empty store and stops at the trim point. Source: `Snapshots::download_latest_snapshot`.
+ * one, starts with an empty store and stops at the trim point. The repositories of regions count as copies of each other. Source: `Snapshots::download_latest_snapshot`.
  */
 export const usableSnapshotLsn = (
   partition: number,
   workers: readonly number[],
-  parts: Pick<ClusterParts, 'settings' | 'views'>,
+  parts: Pick<ClusterParts, 'configuration' | 'settings' | 'views'>,
 ): bigint | null => {
   const archived = [...parts.views.values()]
     .flatMap((view) => replicasIn(view, partition))
@@ -23,7 +24,7 @@ export const usableSnapshotLsn = (
       archivedLsn === null ? [] : [{ source: destinationOf(parts, node.id), lsn: BigInt(archivedLsn) }],
     )
   if (archived.length === 0) return null
-  const destinations = [...new Set(workers.map((id) => destinationOf(parts, id)))]
+  const destinations = areCopied(parts) ? [] : [...new Set(workers.map((id) => destinationOf(parts, id)))]
   return archived
     .filter(({ source }) =>
       destinations.every(
@@ -32,6 +33,12 @@ export const usableSnapshotLsn = (
     )
     .reduce<bigint | null>((latest, { lsn }) => (latest === null || lsn > latest ? lsn : latest), null)
 }
+
+/** Whether each region has its own repository, and time to copy the snapshots of the others. Cached, because each partition asks. */
+export const areCopied = derived(
+  ({ configuration, settings }: Pick<ClusterParts, 'configuration' | 'settings'>): boolean =>
+    compareDestinations(configuration.nodes, settings).kind === 'by-region',
+)
 
 /** A worker with a repository asks it before it starts a new replica, even if the log is complete, and waits until it answers. */
 export const needsRepository = (parts: Pick<ClusterParts, 'settings'>, id: number): boolean =>

@@ -1,4 +1,4 @@
-import { neededFacts } from '@restate-preflight/core/host'
+import { neededFacts, trimsAtOnce } from '@restate-preflight/core/host'
 import { facts } from '@restate-preflight/core'
 import { systemClock } from '../clock.ts'
 import { decideRun, type RunProgress } from './decide/decide-run.ts'
@@ -6,7 +6,7 @@ import { type Decide, done } from '../drive/decide.ts'
 import { drive } from '../drive/drive.ts'
 import { againIfInDoubt } from '../judge/doubt.ts'
 import { withDeploymentChecks } from '../report/deployment-checks.ts'
-import { leftOutTexts } from '../select/plan.ts'
+import { leftOutTexts, type PlannedCheck } from '../select/plan.ts'
 import { dropIdleGuards, listChecksToRun, mayMissBan } from './guards-of-run.ts'
 import { notingPrevious, recordingOf, wholeRun } from './recording.ts'
 import { buildReport } from '../report/build-report.ts'
@@ -38,6 +38,9 @@ const run = (input: RunInput): Promise<RunResult> => {
   })
 }
 
+const advisesTrim = ({ check }: PlannedCheck): boolean =>
+  Object.values(check.messages).some(({ fix = [] }) => fix.some(trimsAtOnce))
+
 /** One run: timeline → decide → waive → report. */
 const decideReport = (input: RunInput): Decide<RunResult, RunProgress> => {
   const { plan, policy, waivers, tool, also = [], settleMs = 0 } = input
@@ -47,6 +50,8 @@ const decideReport = (input: RunInput): Decide<RunResult, RunProgress> => {
   const needs = [
     ...everyRunReads,
     ...neededFacts([...planned, ...ofDeployment].map(({ check }) => check)),
+    // The snapshot destinations decide whether such a step is printed.
+    ...(planned.some(advisesTrim) ? [facts.settings] : []),
     ...also,
   ]
   const mayBeExcused = mayBeWaivedBy(waivers?.waivers ?? [])

@@ -32,7 +32,7 @@ export const membersSpanLocations = defineCheck({
   settleMs: 6_000,
   messages: {
     'majority-in-one-place': {
-      summary: 'The metadata store stops if the {scope} {place} fails',
+      summary: 'The metadata store stops if {place|the|one of the} {scope}{place||s} {place} fails',
       details:
         'Members in {place}: {nodes}. All members: {members}. Data is spread over {needs} (replication {replication}).',
       impact:

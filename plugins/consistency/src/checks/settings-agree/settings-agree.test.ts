@@ -31,6 +31,27 @@ const listing = (ofFirst: string): ClusterBuilder =>
     cluster(),
   )
 
+/** Four nodes, of which the last two have another bucket. */
+const inRegions = (locations: readonly string[], changes: NodeSettings = {}): ClusterBuilder => {
+  const builder = cluster(4)
+  for (const [index, location] of locations.entries()) {
+    const own = {
+      'worker.snapshots.destination': index < 2 ? 's3:#1' : 's3:#2',
+      'worker.trim-delay-interval': '15m',
+    }
+    set(
+      nodeKey(index + 1),
+      index === 3 ? { ...own, ...changes } : own,
+      register(index + 1, { location }, builder),
+    )
+  }
+  return builder
+}
+
+const regions = ['east.a', 'east.b', 'west.a', 'west.a']
+const differing = (...nodes: readonly string[]) =>
+  nodes.map((node) => ({ message: 'differs', severity: 'high', targets: [node] }) as const)
+
 checkTester(settingsAgree, {
   passes: [
     { name: 'nodes with the same settings', snapshot: cluster() },
@@ -70,6 +91,42 @@ checkTester(settingsAgree, {
     },
   ],
   finds: [
+    {
+      name: 'a bucket for each region, as a note with the shortest delay',
+      snapshot: inRegions(regions, { 'worker.trim-delay-interval': '1m 30s' }),
+      findings: ['N1', 'N2', 'N3', 'N4'].map((node) => ({
+        message: 'bucket-per-region',
+        severity: 'info',
+        targets: [node],
+        data: { regions: ['east', 'west'], delay: '90s' },
+      })),
+    },
+    {
+      name: 'a bucket for each region, if a worker trims without a delay',
+      snapshot: inRegions(regions, { 'worker.trim-delay-interval': null }),
+      findings: differing('N3', 'N4'),
+    },
+    {
+      name: 'a region whose only worker has no destination',
+      snapshot: inRegions(['east', 'east', 'west', 'north'], { 'worker.snapshots.destination': null }),
+      findings: differing('N3', 'N4'),
+    },
+    {
+      name: 'two buckets in one region, with one sentence for both nodes',
+      snapshot: inRegions(['east.a', 'east.a', 'east.b', 'east.b']),
+      findings: differing('N3', 'N4').map((finding) => ({
+        ...finding,
+        data: {
+          difference:
+            'worker.snapshots.destination is s3:#2 on n3 (N3) and n4 (N4), but s3:#1 on n1 (N1) and n2 (N2)',
+        },
+      })),
+    },
+    {
+      name: 'a second bucket on workers without a region',
+      snapshot: inRegions(['east', 'east', '', '']),
+      findings: differing('N3', 'N4'),
+    },
     {
       name: 'a list of other metadata servers',
       snapshot: listing('http:#9'),

@@ -6,7 +6,7 @@ import {
   nodeKey,
   restatectl,
 } from '@restate-preflight/core'
-import { listNodes, versionsWith } from '@restate-preflight/core/helpers'
+import { compareDestinations, formatDuration, listNodes, versionsWith } from '@restate-preflight/core/helpers'
 import {
   settingNames,
   type NodeSettings,
@@ -44,6 +44,16 @@ export const settingsAgree = defineCheck({
         },
       ],
     },
+    'bucket-per-region': {
+      summary: 'Snapshots must be copied between the regions {regions} within {delay}',
+      details:
+        'Each region has its own worker.snapshots.destination. Restate trims a log {delay} after its snapshot (worker.trim-delay-interval). Whether the snapshots are copied cannot be read.',
+      impact:
+        'A replica only reads the bucket of its own region. If a snapshot is missing there after the trim, a new or lagging replica cannot start.',
+      fix: [
+        'Check that each bucket copies all objects under its destination to the other buckets within {delay}, including new versions of `latest.json`. If that can take longer, raise `worker.trim-delay-interval`.',
+      ],
+    },
   },
   run({ target, lifecycle, facts, available, nameOf, report, unknown, notApplicable }) {
     const { nodes } = facts.register
@@ -61,21 +71,28 @@ export const settingsAgree = defineCheck({
     const ages = compared.flatMap(({ id }) => idents.get(nodeKey(id))?.ageSeconds ?? [])
     const isChanging = ages.some((age) => age < rollingSeconds) && ages.some((age) => age >= rollingSeconds)
     const reported = new Map(compared.map((node) => [node, known.get(nodeKey(node.id))]))
+    const destinations = compareDestinations(nodes, known)
+    if (destinations.kind === 'by-region' && own.roles.includes('worker')) {
+      const data = { regions: destinations.regions, delay: formatDuration(destinations.trimDelayMs) }
+      report('bucket-per-region', data, { severity: 'info' })
+    }
     for (const setting of settingNames.filter((name) => applies(name, own))) {
       const severity = settingSeverities[setting]
-      if (severity === null) continue
+      const isDestination = setting === 'worker.snapshots.destination'
+      if (severity === null || (isDestination && destinations.kind === 'by-region')) continue
       const value = shown(settings, setting)
       const valueOf = (node: RegisteredNode) => shown(reported.get(node), setting)
       if (compared.every((node) => valueOf(node) === value)) continue
-      const usual = mostCommon(
-        compared.filter((node) => applies(setting, node)),
-        valueOf,
-      )
+      const concerned = compared.filter((node) => applies(setting, node))
+      const usual = mostCommon(concerned, valueOf)
       if (usual.value === value) continue
       if (setting === 'metadata-client.addresses' && leadToSameServers(value, usual.value)) continue
-      const difference = `${setting} is ${value} on ${nameOf(target.id)}, but ${usual.value} on ${listNodes(usual.nodes, nameOf)}`
-      const details = isChanging ? { severity, fix: finishRestarts } : { severity }
-      report('differs', { node: target.id, setting, difference }, details)
+      const alike = concerned.filter((node) => valueOf(node) === value).map(({ id }) => nodeKey(id))
+      const difference = `${setting} is ${value} on ${listNodes(alike, nameOf)}, but ${usual.value} on ${listNodes(usual.nodes, nameOf)}`
+      const data = { node: target.id, setting, difference }
+      if (isDestination && destinations.kind === 'by-region-without-delay')
+        report('differs', data, { severity, fix: allowTimeToCopy })
+      else report('differs', data, isChanging ? { severity, fix: finishRestarts } : { severity })
     }
   },
 })
@@ -85,6 +102,11 @@ const rollingSeconds = 3_600
 
 const finishRestarts: ActionText = {
   text: 'If you are changing this setting, restart the other nodes with the new value, too. If not, correct it on {node}, and restart {node|it|them}.',
+  tasks: ['configure'],
+}
+
+const allowTimeToCopy: ActionText = {
+  text: 'If each region has its own bucket on purpose, set `worker.trim-delay-interval` on all workers to more than the time in which the buckets copy a snapshot. If not, give all workers the same destination. Then restart them one at a time.',
   tasks: ['configure'],
 }
 

@@ -16,6 +16,14 @@ checkTester(archivedRecordsTrimmed, {
       name: 'a segment that ended today',
       snapshot: withOldSegment('2026-01-01T03:00:00.000Z', '40'),
     },
+    {
+      name: 'a segment that waits for a long trim delay',
+      snapshot: withOldSegment(daysAgo, '40').set(
+        facts.settings,
+        { 'worker.trim-delay-interval': '30d' },
+        'N2',
+      ),
+    },
     { name: 'a segment of unknown age', snapshot: withOldSegment(null, '40') },
   ],
   finds: [
@@ -30,13 +38,16 @@ checkTester(archivedRecordsTrimmed, {
     },
     {
       name: 'a segment that was archived days ago',
-      snapshot: withOldSegment(daysAgo, '40').set(facts.trimPoint, '7', '1'),
+      snapshot: withOldSegment(daysAgo, '40')
+        .set(facts.trimPoint, '7', '1')
+        .set(facts.settings, { 'worker.trim-delay-interval': '15m' }, 'N2'),
       findings: [
         {
           message: 'untrimmed',
           targets: ['1'],
           data: {
             partition: 1,
+            delay: '15m (`worker.trim-delay-interval`)',
             gap: 'Partition 1: a snapshot contains all records up to LSN 30, but only those up to LSN 7 were trimmed',
           },
         },

@@ -7,7 +7,12 @@ import {
   replicasIn,
   restatectl,
 } from '@restate-preflight/core'
-import { findSnapshotsAhead, newestView } from '@restate-preflight/core/helpers'
+import {
+  findSnapshotsAhead,
+  formatDuration,
+  newestView,
+  readTrimDelayMs,
+} from '@restate-preflight/core/helpers'
 import type { PartitionTable } from '@restate-preflight/core/model'
 
 export const archivedRecordsTrimmed = defineCheck({
@@ -43,7 +48,7 @@ export const archivedRecordsTrimmed = defineCheck({
       details: '{gap}.',
       impact: 'The log servers keep records that are no longer needed, so disks fill up.',
       fix: [
-        'If a snapshot was taken in the last 15 min, wait. Restate trims the logs 10 min after it.',
+        'If a snapshot was just taken, wait. Restate trims the logs after {delay}.',
         {
           text: 'If `durability-mode` in the section `[worker]` of the configuration is `none`, remove it, and restart the workers one at a time.',
           tasks: ['configure'],
@@ -60,13 +65,13 @@ export const archivedRecordsTrimmed = defineCheck({
     const partition = Number(target.id)
     const trimPoint = BigInt(facts.trimPoint)
     const logId = logIds(facts.table).get(partition)
-    const isNeverTrimmed = [...available('settings').values()].some(
-      (own) => own['worker.durability-mode'] === 'none',
-    )
+    const settings = [...available('settings').values()]
+    const isNeverTrimmed = settings.some((own) => own['worker.durability-mode'] === 'none')
+    const delayMs = Math.max(0, ...settings.map(readTrimDelayMs))
     // Restate 1.8 does not store when a segment was started.
     const isOverdue = (createdAt: string | null) =>
       isNeverTrimmed ||
-      (createdAt !== null && Date.parse(now) - Date.parse(createdAt) > options.maxHours * 3_600_000)
+      (createdAt !== null && Date.parse(now) - Date.parse(createdAt) > options.maxHours * 3_600_000 + delayMs)
     const untrimmed = (logWithId(facts.logs, String(logId))?.chain ?? [])
       .slice(1)
       .filter(({ createdAt, baseLsn }) => isOverdue(createdAt) && BigInt(baseLsn) - 1n > trimPoint)
@@ -80,7 +85,9 @@ export const archivedRecordsTrimmed = defineCheck({
       .findLast((last) => archived.some((lsn) => lsn >= last))
     if (end === undefined) return
     const gap = `Partition ${partition}: a snapshot contains all records up to LSN ${end}, but only those up to LSN ${trimPoint} were trimmed`
-    report('untrimmed', { partition, gap })
+    const setting = '`worker.trim-delay-interval`'
+    const delay = delayMs > 0 ? `${formatDuration(delayMs)} (${setting})` : setting
+    report('untrimmed', { partition, gap, delay })
   },
 })
 

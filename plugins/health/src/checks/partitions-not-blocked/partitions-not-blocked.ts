@@ -82,6 +82,7 @@ const fixes: ReadonlyMap<string, readonly ActionText[]> = new Map([
     'snapshot-unavailable',
     [
       'Check `worker.snapshots.destination` in the configuration of {node}, and the access to that place. The start of the log is trimmed, and {node} {node|finds|find} no snapshot to start from.',
+      'If each region has its own bucket, check that the snapshots of the other regions are copied to that of {node}.',
     ],
   ],
 ])
