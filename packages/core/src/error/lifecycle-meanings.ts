@@ -40,6 +40,7 @@ export const lifecycleMeanings: Partial<Readonly<Record<ErrorCode, readonly Life
       meaning: 'No process listens on the port of the given address, and no other node answers.',
       fix: [
         'Start the node, or correct the address in --address or in the configuration. The default is `http://localhost:5122`.',
+        'If restate-server does not start, its log shows why.',
       ],
     },
   ],

@@ -28,6 +28,7 @@ export const noContact: ClusterStateDefinition = {
       return [{ text: 'Check that the pods are running:', command: kubectl('get', 'pods') }]
     return [
       'Check that the addresses are fabric addresses (default port: 5122) and that the nodes are running.',
+      'If restate-server does not start, its log shows why.',
       'Pass another address of the cluster with --address.',
     ]
   },

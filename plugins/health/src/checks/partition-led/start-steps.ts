@@ -15,6 +15,11 @@ const checkStore: ActionText = {
   ),
 }
 
+const checkPrefix: ActionText = {
+  text: 'If the log says that a snapshot has another cluster name or fingerprint, an earlier cluster has used the same destination. Set `worker.snapshots.destination` to an empty prefix on all workers, and restart them.',
+  tasks: ['configure'],
+}
+
 const checkPossibleStore =
   'If `worker.snapshots.destination` is set, check that the snapshot repository answers. A replica without local data waits for it.'
 
@@ -26,11 +31,13 @@ const readLog: ActionText = {
 
 /**
  * What to do about replicas that do not start, from the settings of their nodes (undefined if unknown). A replica needs its disk, and the
- * snapshot repository only if there is one. Both are guesses, so they come after the log.
+ * snapshot repository only if there is one. These are guesses, so they come after the log.
  */
 export const stepsToStart = (settings: readonly (NodeSettings | undefined)[]): readonly ActionText[] => {
   const destinations = settings.map((own) => own?.['worker.snapshots.destination'])
   if (destinations.some((destination) => typeof destination === 'string'))
-    return [readLog, checkStore, checkDisk]
-  return destinations.includes(undefined) ? [readLog, checkDisk, checkPossibleStore] : [readLog, checkDisk]
+    return [readLog, checkStore, checkPrefix, checkDisk]
+  return destinations.includes(undefined)
+    ? [readLog, checkDisk, checkPossibleStore, checkPrefix]
+    : [readLog, checkDisk]
 }
