@@ -13,8 +13,10 @@ export interface Broker extends AsyncDisposable {
 
 /** Starts an empty broker, which clients find at this port. */
 export const startBroker = async (port: number): Promise<Broker> => {
+  if (kcat.skip !== undefined) throw new Error(kcat.skip)
+  const { path } = kcat
   const producer = ['-P', '-b', `127.0.0.1:${port}`]
-  const running = execa('kcat', [...producer, '-t', 'unused', '-X', 'test.mock.num.brokers=1'], {
+  const running = execa(path, [...producer, '-t', 'unused', '-X', 'test.mock.num.brokers=1'], {
     reject: false,
   })
   const [line] = (await once(running.stderr, 'data')) as [Buffer]
@@ -23,7 +25,7 @@ export const startBroker = async (port: number): Promise<Broker> => {
   return {
     produce: async (topic, keys) => {
       const input = keys.map((key) => `${key}:1\n`).join('')
-      await execa('kcat', [...producer, '-t', topic, '-p', '0', '-K', ':'], { input })
+      await execa(path, [...producer, '-t', topic, '-p', '0', '-K', ':'], { input })
     },
     [Symbol.asyncDispose]: async () => {
       await relay[Symbol.asyncDispose]()

@@ -45,6 +45,18 @@ describe('the metrics of a node', () => {
     expect(metrics?.absent).toContain('restate_memory_pool_usage_bytes')
   })
 
+  it('count the Kafka events of each subscription, with the labels of 1.6.2 and of later versions', () => {
+    const metrics = toNodeMetrics(`# TYPE restate_kafka_ingress_requests_total counter
+restate_kafka_ingress_requests_total{node_name="n1",subscription="sub_2",topic="t",partition="0"} 5
+restate_kafka_ingress_requests_total{node_name="n1",subscription="sub_2",topic="t",partition="1"} 2
+restate_kafka_ingress_requests_total{node_name="n1",subscription="sub_1"} 0
+`)
+    expect(metrics?.kafkaEvents).toEqual([
+      { subscription: 'sub_1', count: 0 },
+      { subscription: 'sub_2', count: 7 },
+    ])
+  })
+
   it('show problems', () => {
     const metrics = toNodeMetrics(`# TYPE restate_rocksdb_is_write_stopped gauge
 restate_rocksdb_is_write_stopped{db="db"} 1

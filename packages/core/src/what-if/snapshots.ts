@@ -11,7 +11,8 @@ export const destinationOf = (
 
 /**
  * The last LSN of the latest snapshot that all of these workers would find; null if there is none. A worker with another repository, or without
- * one, starts with an empty store and stops at the trim point. The repositories of regions count as copies of each other. Source: `Snapshots::download_latest_snapshot`.
+ * one, starts with an empty store and stops at the trim point. The repositories of regions count as copies of each other.
+ * Source: `Snapshots::download_latest_snapshot`.
  */
 export const usableSnapshotLsn = (
   partition: number,

@@ -100,6 +100,10 @@ it('shows a check the registry as Restate would', () => {
     ],
     deployments: [{ id: 'dp_1' }, { id: 'dp_new', address: 'http://mail/', services: ['Cart'] }],
   })
+  const options = { flags: ['--metadata=release=3'], headerNames: ['x-team'] }
+  seen.length = 0
+  judge(check, mail, { options })
+  expect(seen[0]).toMatchObject({ deployments: [{ id: 'dp_1' }, { ...options, revisions: [1] }] })
   const reasons: string[] = []
   const onLeftOut = (reason: string) => void reasons.push(reason)
   judge(check, mail, { address: null, checks: [{ check, required: true, options: {}, onLeftOut }] })

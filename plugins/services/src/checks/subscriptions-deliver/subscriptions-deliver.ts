@@ -58,8 +58,8 @@ export const subscriptionsDeliver = defineCheck({
     },
   },
   run({ lifecycle, facts: { subscriptions, services, invocations }, look, report, notApplicable }) {
-    if (subscriptions.length === 0) return notApplicable('there is no subscription')
     const earlier = look('earlier')
+    if (subscriptions.length === 0) return notApplicable('there is no subscription')
     // The events for a stopped partition wait in its log.
     const arePartitionsWorking = lifecycle.outages.every(({ kind }) => kind !== 'partitions')
     const followed = earlier.status === 'collected' && arePartitionsWorking ? earlier.value.subscriptions : []
