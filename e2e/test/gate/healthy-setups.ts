@@ -81,19 +81,12 @@ export const setups: readonly Setup[] = [
   {
     title: 'a bucket for each of two regions',
     version: defaultVersion,
-    nodes: 4,
+    nodes: 5,
     partitions: 2,
     env: patientGossip,
     hasRegions: true,
-    // An audit rightly reports that the metadata store needs both regions.
-    rows: [
-      [
-        'check default',
-        'a node',
-        /NOTE Snapshots must be copied between the regions east and west within 10m/,
-      ],
-      [gate, 'a node'],
-    ],
+    // An audit rightly reports that the metadata store needs one of the regions.
+    rows: [[gate, 'a node', /NOTE Snapshots must be copied between the regions east and west within 10m/]],
     drainedRows: [[gate, 'a node']],
   },
   {

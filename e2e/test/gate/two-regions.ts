@@ -9,7 +9,10 @@ export const replicationOverRegions = {
   partitionReplication: '{region: 2}',
 }
 
-/** Starts the buckets, and returns nodes of which the first half is in `east`. Both names lead to one bucket, so each copy is immediate. */
+/** With fewer, a single failure would stop the cluster while `west` is drained. */
+const nodesInEast = 3
+
+/** Starts the buckets, and returns nodes of which the first three are in `east`. Both names lead to one bucket, so each copy is immediate. */
 export const planRegions = async (count: number, running: AsyncDisposableStack): Promise<NodeOptions[]> => {
   const store = running.use(await startObjectStore())
   const buckets = createServer((incoming, response) => {
@@ -23,7 +26,7 @@ export const planRegions = async (count: number, running: AsyncDisposableStack):
   const endpoint = `http://${await listen(buckets)}`
   running.defer(() => buckets.close().closeAllConnections())
   return Array.from({ length: count }, (_, index) => {
-    const region = index < count / 2 ? 'east' : 'west'
+    const region = index < nodesInEast ? 'east' : 'west'
     const env = {
       ...snapshotSettings(store),
       RESTATE_LOCATION: region,
@@ -38,7 +41,7 @@ export const planRegions = async (count: number, running: AsyncDisposableStack):
 /** Moves all work to `east`, as before a planned outage of `west`. Its nodes keep running. */
 export const drainWest = async (cluster: LocalCluster): Promise<void> => {
   const { ctl, idOf } = operatorOf(() => cluster)
-  const west = cluster.nodes.slice(cluster.nodes.length / 2)
+  const west = cluster.nodes.slice(nodesInEast)
   const ids = (await Promise.all(west.map(({ name }) => idOf(name)))).join()
   await ctl('config', 'set', '--replication', '{node: 2}')
   await ctl('metadata-server', 'remove-node', ids)
