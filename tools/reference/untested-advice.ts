@@ -100,6 +100,10 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
     findings: ['services/services-kept gone', 'services/services-kept removed'],
   },
   {
+    reason: 'The advice is to check the replication of the buckets, which is outside of Restate',
+    findings: ['consistency/settings-agree bucket-per-region'],
+  },
+  {
     reason: 'The advice only leads to the logs of the nodes',
     findings: ['services/subscriptions-deliver idle'],
   },

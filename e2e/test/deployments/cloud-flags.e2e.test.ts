@@ -38,6 +38,7 @@ interface Comparison {
   readonly printed: string
 }
 
+// Skipped only if there can be no network namespace, and never with CI=true.
 it.skipIf(skipped)('a custom rule reads a planned deployment as it is after the registration', async () => {
   const program = new URL('./planned-deployment.ts', import.meta.url)
   const { stdout } = await runInOwnNetwork(program, [binary(), fixture('')], hosts)

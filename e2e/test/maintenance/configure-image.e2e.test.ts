@@ -25,6 +25,7 @@ spec:
   return `exit ${exitCode}: ${stdout}`.replaceAll(/\s+/g, ' ')
 }
 
+// Skipped only if this platform has no build of the old server, and never with CI=true.
 it.skipIf(lacksServer('1.5.3'))('can-i configure judges the version of an image', async () => {
   await using cluster = await startCluster({
     driver: 'processes',

@@ -26,6 +26,7 @@ const services = [
 ]
 const listKeys = (count: number): readonly string[] => Array.from({ length: count }, (_, key) => `k${key}`)
 
+// Skipped only without kcat, and never with CI=true.
 describe.skipIf(kcat.skip)('subscriptions to a Kafka broker', () => {
   stopAfterFailure()
   const running = new AsyncDisposableStack()
