@@ -29,7 +29,7 @@ export const subscriptionsDeliver = defineCheck({
     },
     'events-dropped': {
       summary: 'Restate reads events from {source}, but makes no call to {sink}',
-      details: 'Subscription {subscription} has read {events} without a new call. {assessment}',
+      details: 'Subscription {subscription} has read {events} without a new call. {assessment}.',
       impact:
         'Restate drops an event as a duplicate if it has seen its offset before. If the topic was created again, new events are not processed, and the consumer shows no lag.',
       fix: [
@@ -78,7 +78,7 @@ export const subscriptionsDeliver = defineCheck({
       else if (progress === undefined) report('idle', data, { key: id, severity: 'info' })
       else {
         const doubt = findDoubt(progress, handler)
-        const assessment = doubt ?? `This was seen in ${progress.intervals} runs.`
+        const assessment = doubt ?? `This was seen in ${progress.intervals} runs`
         report(
           'events-dropped',
           { ...data, events: counted(progress.events, 'event'), assessment },
@@ -94,10 +94,10 @@ type Progress = NonNullable<FactValue<typeof facts.earlierSnapshot>['subscriptio
 /** What else can look like dropped events; null if it is ruled out. */
 const findDoubt = ({ intervals, lastCallAt }: Progress, handler: Handler): string | null => {
   if (handler.kind === 'workflow')
-    return 'This cannot be distinguished from events whose keys have started a workflow before.'
+    return 'This cannot be distinguished from events whose keys have started a workflow before'
   if (lastCallAt === null)
-    return 'No run has seen a call of it, so this cannot be distinguished from calls that are deleted at once.'
+    return 'No run has seen a call of it, so this cannot be distinguished from calls that are deleted at once'
   if (intervals < 2)
-    return 'So far, this cannot be distinguished from events that Kafka has sent again after a restart or a rebalance.'
+    return 'So far, this cannot be distinguished from events that Kafka has sent again after a restart or a rebalance'
   return null
 }
