@@ -47,6 +47,7 @@ export const settingsOf = (model: ClusterModel, node: NodeModel): readonly Setti
   ['worker.snapshots.destination', 'null'],
   ['worker.snapshots.num-retained', '1'],
   ['worker.snapshots.snapshot-interval-num-records', 'null'],
+  ['worker.trim-delay-interval', '10m'],
 ]
 
 const before18: readonly Setting[] = [
