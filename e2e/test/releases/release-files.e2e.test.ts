@@ -16,16 +16,16 @@ const json = async <T>(...args: readonly string[]): Promise<T> => {
 
 it.each([
   ['5edecae', '113bb23c7928892d'],
-  ['937a8ccf', '08cf9cc76c25b85d'],
-  ['c7e92b09', 'bc85b62e069ac67b'],
-  ['44f0dd9b', 'e2cb9876cd87506d'],
-  ['d66bca4f', '9a0f7a8b327ac444'],
-  ['8040610f', '26a6197a5cc59ada'],
-  ['18532c08', '9d2625426fffa820'],
-  ['1407f362', '7f1979aaf54536e6'],
-  ['fc05c720', '4e6be2bd862f17ad'],
-  ['b2f958f7', 'd168c80554b914c0'],
-  ['330158f0', 'da07a52a2c83de92'],
+  ['937a8ccf', '0dec8e187134b085'],
+  ['c7e92b09', 'd529bcf946a8890d'],
+  ['44f0dd9b', 'bbc1cdccfa8866df'],
+  ['d66bca4f', 'd66feeb31e69231e'],
+  ['8040610f', 'c62cb348a133d527'],
+  ['18532c08', 'ac033b9a6362bc4c'],
+  ['1407f362', 'dec549428a0ad7c1'],
+  ['fc05c720', '33cac7c64fb758b6'],
+  ['b2f958f7', '288a60a69d777f99'],
+  ['330158f0', '90a0b1cad61de7c7'],
 ])('the files of %s are unchanged', (commit, digest) => {
   const hash = createHash('sha256')
   for (const name of globSync(['**/*.*', '.config/*'], { cwd: fixture(`releases/${commit}`) }).toSorted())

@@ -10,7 +10,8 @@ type Lists = Readonly<Record<string, readonly string[]>>
 
 interface Surface {
   readonly commands: Lists
-  readonly checks: readonly string[]
+  /** By the release that added them. */
+  readonly checks: Lists
   readonly exports: Lists
   readonly types: Lists
   readonly schemas: readonly string[]
@@ -31,33 +32,9 @@ const lost = (earlier: Lists, today: (key: string) => readonly string[] | undefi
     return kept === undefined ? [key] : names.filter((n) => !kept.includes(n)).map((n) => `${key} ${n}`)
   })
 
-const union = (a: readonly string[] = [], b: readonly string[] = []) => [...new Set([...a, ...b])]
-const merged = (a: Lists, b: Lists): Lists =>
-  Object.fromEntries(Object.keys({ ...a, ...b }).map((key) => [key, union(a[key], b[key])]))
-
 describe('the installed package keeps what earlier releases offered:', () => {
   const files = release('c7e92b09')
-  const surface = [
-    release('937a8ccf'),
-    files,
-    release('44f0dd9b'),
-    release('d66bca4f'),
-    release('8040610f'),
-    release('18532c08'),
-    release('1407f362'),
-    release('fc05c720'),
-    release('b2f958f7'),
-    release('330158f0'),
-  ]
-    .map((one) => one.json<Surface>('surface.json'))
-    .reduce((a, b) => ({
-      commands: merged(a.commands, b.commands),
-      checks: union(a.checks, b.checks),
-      exports: merged(a.exports, b.exports),
-      types: merged(a.types, b.types),
-      schemas: union(a.schemas, b.schemas),
-      routes: union(a.routes, b.routes),
-    }))
+  const surface = JSON.parse(readFileSync(fixture('releases/surface.json'), 'utf8')) as Surface
   const installed = (path: string) => fixture(`node_modules/restate-preflight/${path}`)
   const specifier = (entry: string) => `restate-preflight${entry.slice(1)}`
 
@@ -79,7 +56,11 @@ describe('the installed package keeps what earlier releases offered:', () => {
   it('check IDs', async () => {
     const config = files.write('services.yaml', "plugins: ['@restate-preflight/plugin-services']")
     const { stdout } = await preflight(['checks', 'list', '--config', config, '-o', 'json'])
-    expect(surface.checks.filter((id) => !stdout.includes(`"id": "${id}"`))).toEqual([])
+    expect(
+      Object.values(surface.checks)
+        .flat()
+        .filter((id) => !stdout.includes(`"id": "${id}"`)),
+    ).toEqual([])
   })
 
   it('schemas', () => {

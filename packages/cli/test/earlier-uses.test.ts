@@ -129,7 +129,11 @@ describe('a gate with the report of an earlier release', () => {
   const commits = Object.keys(addedAfter).filter((release) => !release.includes('.'))
 
   it.each(commits)('knows the checks that were added after %s', async (release) => {
-    const { checks } = JSON.parse(frozen(`${release}/surface.json`).toString()) as { checks: string[] }
+    const added = (JSON.parse(frozen('surface.json').toString()) as { checks: Record<string, string[]> })
+      .checks
+    const checks = Object.values(added)
+      .slice(0, Object.keys(added).indexOf(release) + 1)
+      .flat()
     const today = (await prepared({})).plugins.flatMap((plugin) => plugin.checks.map((check) => check.id))
     const listed = Object.values(addedAfter).slice(Object.keys(addedAfter).indexOf(release)).flat()
     expect(listed.toSorted(), 'List a new check in src/compat/added-checks.ts').toEqual(
