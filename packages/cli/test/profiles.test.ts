@@ -1,4 +1,4 @@
-import { builtinProfiles, loadConfig, resolveSettings } from '@restate-preflight/config'
+import { builtinProfiles, loadConfig, resolveSettings, type SettingFlags } from '@restate-preflight/config'
 import { facts, type Message } from '@restate-preflight/core'
 import { costOf, foundationFacts, neededFacts, typicalSize } from '@restate-preflight/core/host'
 import { clusterBuilder } from '@restate-preflight/testkit'
@@ -70,6 +70,18 @@ it('can-i includes checks that read expensive facts, and reads only the caches o
     facts.cachedPartitionTable,
     facts.cachedLogs,
   ])
+})
+
+it('can-i runs the same checks, whatever a profile selects or skips', async () => {
+  const loaded = await loadConfig({ cwd: import.meta.dirname, env: {} })
+  const listChecks = async (flags: SettingFlags) => {
+    const { plan } = await prepareForRestart(loaded, resolveSettings({ flags, env: {}, config: loaded }))
+    return plan.planned.map(({ check }) => check.id)
+  }
+  const all = await listChecks({})
+  expect(all).toContain('consistency/metadata-not-edited')
+  expect(await listChecks({ skip: ['consistency'] })).toEqual(all)
+  expect(await listChecks({ select: ['health'] })).toEqual(all)
 })
 
 const pace = 'health/metadata-reads-are-quick'

@@ -145,6 +145,22 @@ describe('can-i remove', () => {
     )
   })
 
+  it('gives new segments the configured replication if only one log has another one', () => {
+    const withCopies = (loglet: Loglet): Loglet =>
+      loglet.kind === 'replicated' ? { ...loglet, replication: { node: 1 } } : loglet
+    const builder = clusterBuilder({ nodes: 4 }).change(facts.logs, (value) => ({
+      ...value,
+      logs: value.logs.map((log, index) =>
+        index > 0
+          ? log
+          : { ...log, chain: log.chain.map((one) => ({ ...one, loglet: withCopies(one.loglet) })) },
+      ),
+    }))
+    expect(remove(builder, [4]).nextSteps.map(({ command }) => command)).toContain(
+      "restatectl logs reconfigure --log-id 0-3 --replication '{node: 2}'",
+    )
+  })
+
   it('does not need a log server that is down if it leaves itself, or if the other node stores no logs', () => {
     const builder = withLogCopies(clusterBuilder({ nodes: 4 }), 3).down('N3')
     expect(remove(builder, [3]).because).toBe('n3 (N3) still has replicas of 2 partitions')
@@ -300,6 +316,18 @@ describe('can-i remove', () => {
     expect(remove(drained(), [4])).toMatchObject({
       answer: 'yes',
       nextSteps: [{ command: 'restatectl nodes remove --nodes N4' }],
+    })
+  })
+
+  it('says no while a partition is moving to a drained node', () => {
+    const builder = drained().change(
+      facts.epoch,
+      (epoch) => epoch && { ...epoch, next: { ...epoch.current, replicaSet: [1, 4] } },
+      '0',
+    )
+    expect(remove(builder, [4])).toMatchObject({
+      answer: 'no',
+      blockers: [{ subsystem: 'partitions', count: 1 }],
     })
   })
 
