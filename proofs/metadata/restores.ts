@@ -14,8 +14,11 @@ export interface Restore {
   readonly version: ServerVersion
   /** What the nodes do while their volumes are saved. */
   readonly backup: 'stopped' | 'running'
-  /** Whether the backup runs next to its original, and is recorded in the same history. */
-  readonly isCopy?: true
+  /**
+   * The backup runs next to its original, and is recorded in the same history. If both start together, the copy looks like the original
+   * with an edited address, which is a stated limit of `consistency/metadata-not-edited`.
+   */
+  readonly copyStarts?: 'later' | 'together'
 }
 
 /** The restores by name. */
@@ -26,8 +29,12 @@ export const restores: Readonly<Record<string, Restore>> = {
   'restore-three-stopped': { nodes: 3, version: '1.8.1', backup: 'stopped' },
   'restore-running-1.6': { nodes: 1, version: '1.6.2', backup: 'running' },
   'restore-three-stopped-1.6': { nodes: 3, version: '1.6.2', backup: 'stopped' },
-  'restore-copy': { nodes: 1, version: '1.8.1', backup: 'stopped', isCopy: true },
+  'restore-copy': { nodes: 1, version: '1.8.1', backup: 'stopped', copyStarts: 'later' },
+  'restore-copy-together': { nodes: 1, version: '1.8.1', backup: 'stopped', copyStarts: 'together' },
 }
+
+/** Twice the time within which two processes can be mistaken for one. */
+const laterMs = 10_000
 
 /** Restores a backup from before a restart, calls and a deployment. The cluster then works, and has to go on working whatever is pasted. */
 export const tryRestore = async (folder: string, name: string, restore: Restore): Promise<Trial> => {
@@ -38,7 +45,9 @@ export const tryRestore = async (folder: string, name: string, restore: Restore)
   if (restore.backup === 'stopped') await Promise.all(cluster.nodes.map((node) => node.stopGracefully()))
   const image = await stage.save(name)
   if (restore.backup === 'running') await stage.mustCall()
-  await stage.restart()
+  await using twin = restore.copyStarts && (await start(restore))
+  await using copy = twin && new Stage(twin, folder)
+  await Promise.all([stage.restart(), restore.copyStarts === 'together' ? copy?.restart(image) : null])
   await stage.mustCall()
   await stage.restatectl('logs', 'seal', '0-1')
   await stage.deploy()
@@ -46,12 +55,12 @@ export const tryRestore = async (folder: string, name: string, restore: Restore)
   // More than the start of the restored cluster adds.
   await raiseLogs(stage, (await logsVersion(stage)) + 10)
   await operator.audit(stage, 'before', { flags: ['--confirm', 'off'] })
-  const { report, mistakes } = restore.isCopy
-    ? await auditCopy(stage, operator, image, restore)
+  const { report, mistakes } = copy
+    ? await auditCopy({ original: stage, copy }, operator, image, restore)
     : await auditRestored(stage, operator, image)
   mistakes.push(...(await restartAndCall(stage)))
   const summary = summarize(report, /went back.*Deployments that are gone: \S+ \(Counter\)/)
-  if (!summary.isNamed) mistakes.push('the lost deployment is not named')
+  if (!summary.isNamed && restore.copyStarts !== 'together') mistakes.push('the lost deployment is not named')
   return { ...summary, harm: null, isRepaired: false, mistakes }
 }
 
@@ -89,21 +98,24 @@ const auditRestored = async (stage: Stage, operator: Operator, image: Image): Pr
 }
 
 const auditCopy = async (
-  original: Stage,
+  { original, copy }: Readonly<Record<'original' | 'copy', Stage>>,
   operator: Operator,
   image: Image,
-  restore: Restore,
+  { copyStarts }: Restore,
 ): Promise<Audited> => {
-  await using cluster = await start(restore)
-  await using copy = new Stage(cluster, original.folder)
-  await copy.restart(image)
+  if (copyStarts === 'later') {
+    await delay(laterMs)
+    await copy.restart(image)
+  }
   await Promise.all([copy.mustCall(), outlastCaution()])
   await copy.mustCall()
   const mistakes: string[] = []
   const auditAfter = async (other: Stage, stage: Stage, step: string): Promise<Report> => {
     await raiseLogs(stage, (await logsVersion(other)) + 1)
     const report = await operator.audit(stage, step)
-    if (forbidsRestarts(report)) mistakes.push(`${step}: restarts are forbidden`)
+    const isLimit = copyStarts === 'together' && stage === copy
+    if (forbidsRestarts(report) !== isLimit)
+      mistakes.push(`${step}: ${isLimit ? 'the stated limit no longer holds' : 'restarts are forbidden'}`)
     mistakes.push(...(await operator.paste(report)))
     return report
   }
@@ -112,7 +124,8 @@ const auditCopy = async (
   await copy.mustCall()
   await auditAfter(original, copy, 'copy-again')
   await auditAfter(copy, original, 'original')
-  return { report, mistakes: [...mistakes, ...judge(report), ...(await restartAndCall(copy))] }
+  if (copyStarts === 'later') mistakes.push(...judge(report))
+  return { report, mistakes: [...mistakes, ...(await restartAndCall(copy))] }
 }
 
 const start = ({ nodes, version }: Restore): Promise<LocalCluster> =>
