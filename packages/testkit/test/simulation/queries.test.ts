@@ -12,7 +12,7 @@ import { failureOf, stream } from './client.ts'
 const startsAt = new Date('2026-01-01T12:00:00Z')
 
 /** Settings with which our tests start real servers, and which the simulation does not have. */
-const ofTestServers = new Set<unknown>(['auto-provision', 'rocksdb-total-memory-size'])
+const ofTestServers = new Set<unknown>(['auto-provision', 'base-dir', 'rocksdb-total-memory-size'])
 
 const ask = async (address: string, name: QueryName) => {
   const answers = await stream(address, rpcs.query, name)
@@ -121,7 +121,7 @@ describe('the queries of a simulated cluster', () => {
     const key = (name: string): string => `N${cluster.node(name).id}`
     expect(new Set(told.keys())).toEqual(new Set([key('n1'), key('n2')]))
     const [own, other] = [...told.values()].map((of) => of.map(([, name, value]) => [name, value]))
-    expect(own).toHaveLength(31)
+    expect(own).toHaveLength(35)
     expect(other).toEqual(own)
     expect(own).toContainEqual(['cluster-name', 'simulated'])
     expect(Object.fromEntries(warnings)).toEqual({

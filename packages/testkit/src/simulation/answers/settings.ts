@@ -20,6 +20,7 @@ export const settingsOf = (model: ClusterModel, node: NodeModel): readonly Setti
   ['gossip-suspect-interval', '5s'],
   ['gossip-tick-interval', '100ms'],
   ['gossip-time-skew-threshold', '1s'],
+  ['ingress.request-size-limit', '32.0 MiB'],
   [
     'metadata-client.addresses',
     JSON.stringify(metadataServersKnownTo(model, node).map(({ address }) => address)),
@@ -28,6 +29,7 @@ export const settingsOf = (model: ClusterModel, node: NodeModel): readonly Setti
   ['metadata-client.type', 'replicated'],
   ['metadata-server.raft-election-tick', '10'],
   ['metadata-server.raft-tick-interval', '100ms'],
+  ['metadata-update-interval', '10s'],
   ['networking.connect-retry-policy.factor', '2.0'],
   ['networking.connect-retry-policy.initial-interval', '250ms'],
   ['networking.connect-retry-policy.max-attempts', '10'],
@@ -41,13 +43,16 @@ export const settingsOf = (model: ClusterModel, node: NodeModel): readonly Setti
   ...(node.version === '1.7.12' ? ([['networking.http2-adaptive-window', 'true']] as const) : []),
   ['networking.http2-keep-alive-interval', '1s'],
   ['networking.http2-keep-alive-timeout', '3s'],
-  ...(node.version === '1.7.12'
-    ? before18
-    : [['worker.invoker.concurrent-invocations-limit', '24000'] as const]),
+  ...(node.version === '1.7.12' ? before18 : since18),
   ['worker.snapshots.destination', 'null'],
   ['worker.snapshots.num-retained', '1'],
   ['worker.snapshots.snapshot-interval-num-records', 'null'],
   ['worker.trim-delay-interval', '10m'],
+]
+
+const since18: readonly Setting[] = [
+  ['worker.invoker.concurrent-invocations-limit', '24000'],
+  ['worker.invoker.http-proxy', 'null'],
 ]
 
 const before18: readonly Setting[] = [
@@ -55,6 +60,7 @@ const before18: readonly Setting[] = [
   ['tracing-json-path', 'null'],
   ['tracing-runtime-endpoint', 'null'],
   ['worker.invoker.concurrent-invocations-limit', '1000'],
+  ['worker.invoker.http-proxy', 'null'],
   ['worker.invoker.in-memory-queue-length-limit', '66049'],
   ['worker.invoker.tmp-dir', 'null'],
 ]
