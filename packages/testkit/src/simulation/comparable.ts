@@ -227,6 +227,7 @@ const settingsLine = (settings: NodeSettings, _: string, { snapshot }: NamedSnap
     'ingress.request-size-limit': _sizeLimit,
     'metadata-update-interval': _updateInterval,
     'worker.invoker.http-proxy': _proxy,
+    'worker.trim-delay-interval': _trimDelay,
     ...others
   } = settings
   return {
