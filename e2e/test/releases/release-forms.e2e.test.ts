@@ -159,6 +159,19 @@ describe('what was written for 5edecae', () => {
     expect(help.stdout).not.toMatch(/ndjson|openmetrics|baseline|isolate|budget/u)
   })
 
+  it.for(['check', 'gate'])('a quiet %s only names deprecated forms if it does not pass', async (name) => {
+    const config = files.write('no-unit.yaml', 'timeout: 30000')
+    const line = [name, '--isolate', '--config', config, '-o', `tap=${path('tap')}`]
+    const healthy = [...line, '--from', path('healthy.capture.json.gz'), 'health/node-alive']
+    expect(await preflight([...healthy, '-q'])).toMatchObject({ exitCode: 0, stdout: '', stderr: '' })
+    for (const args of [healthy, [...line, ...down, '-q']]) {
+      const { stderr } = await preflight(args)
+      expect(stderr).toMatch(
+        /^Deprecated: --isolate[^]*^Deprecated: .*timeout[^]*^Deprecated: the format tap/mu,
+      )
+    }
+  })
+
   it('a check with needs and evaluate runs', async () => {
     const config = files.write('plugin.yaml', 'plugins: [./old-plugin.mjs]')
     const { report, stderr } = await asJson('check', 'acme', '--config', config, ...down)

@@ -1,5 +1,6 @@
 import type { Interfaces } from '@oclif/core'
 import { PreflightError } from '@restate-preflight/core'
+import { holdNotices } from '../output/notices.ts'
 import { dispatch } from '../running/dispatch.ts'
 import { gateOnOf, taken, useWaivers, withoutWaiverChecks, withUnit } from './earlier-settings.ts'
 import { deprecated, removed } from './notice.ts'
@@ -12,6 +13,8 @@ export const runCommandLine = async (
   argv: readonly string[],
   root: Interfaces.LoadOptions,
 ): Promise<void> => {
+  // Only these commands know later whether the run is quiet.
+  using _notices = holdNotices(argv[0] === 'check' || argv[0] === 'gate')
   translateEnvironment(process.env)
   const words = translateCommandLine(argv)
   const name = words.slice(0, 2).join(' ')

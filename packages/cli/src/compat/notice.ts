@@ -1,14 +1,9 @@
 import { PreflightError } from '@restate-preflight/core'
-import { printable } from '@restate-preflight/reporters/formats'
+import { printNotice } from '../output/notices.ts'
 
-const printed = new Set<string>()
-
-/** Names the current form of an earlier one on stderr. Each line is printed once, because `serve` reads its files repeatedly. */
-export const deprecated = (earlier: string, advice: string): void => {
-  const line = printable(`Deprecated: ${earlier}. ${advice}`)
-  if (!printed.has(line)) process.stderr.write(`${line}\n`)
-  printed.add(line)
-}
+/** Names the current form of an earlier one on stderr. */
+export const deprecated = (earlier: string, advice: string): void =>
+  printNotice(`Deprecated: ${earlier}. ${advice}`)
 
 /** The error for a feature that cannot be translated. */
 export const removed = (message: string, fix: string): PreflightError =>

@@ -9,21 +9,40 @@ export interface HeldNotices extends Disposable {
 const printed = new Set<string>()
 let held: Set<string> | undefined
 
-/** Prints a notice about the setup to stderr. Each is printed once, because a command can connect several times. */
-export const notify = (text: string): void => {
-  if (held !== undefined) return void held.add(text)
-  if (!printed.has(text)) process.stderr.write(`▲ ${printable(text)}\n`)
-  printed.add(text)
+/** Prints a line to stderr. Each is printed once, because a command can connect several times, and `serve` reads its files repeatedly. */
+export const printNotice = (line: string): void => {
+  if (held !== undefined) return void held.add(line)
+  if (!printed.has(line)) process.stderr.write(`${printable(line)}\n`)
+  printed.add(line)
 }
 
-/** With `-q`, a run that passes prints nothing, so that cron sends no mail. A notice may explain a run that does not pass. */
-export const holdNotices = (isQuiet: boolean): HeldNotices => {
-  if (isQuiet) held = new Set()
-  const settle = (hasPassed: boolean): void => {
-    const texts = held ?? []
-    held = undefined
-    if (hasPassed) return
-    for (const text of texts) process.stderr.write(`▲ ${printable(text)}\n`)
+/** Prints a notice about the setup. */
+export const notify = (text: string): void => printNotice(`▲ ${text}`)
+
+const releaseNotices = (): void => {
+  for (const line of held ?? []) {
+    process.stderr.write(`${printable(line)}\n`)
+    printed.add(line)
   }
-  return { settle, [Symbol.dispose]: () => settle(false) }
+  held = undefined
+}
+
+/**
+ * With `-q`, a run that passes prints no notice, so that cron sends no mail. A notice may explain a run that does not pass.
+ * A later call takes over the notices that an earlier one holds.
+ */
+export const holdNotices = (isQuiet: boolean): HeldNotices => {
+  let isSilenced = false
+  if (isQuiet) held ??= new Set()
+  else releaseNotices()
+  return {
+    settle: (hasPassed) => {
+      isSilenced = hasPassed
+      if (!hasPassed) releaseNotices()
+    },
+    [Symbol.dispose]: () => {
+      if (isSilenced) held = undefined
+      releaseNotices()
+    },
+  }
 }

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs'
+import { DatabaseSync } from 'node:sqlite'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { configFile, enterWorkspace, exitCodes, readJson, run, startCluster, writeJson } from './workspace.ts'
 
@@ -65,4 +66,17 @@ describe('check --all', () => {
     })
     expect(await exitCodes(line, '', '--waivers own.json')).toEqual([1, 0])
   })
+})
+
+it('names a damaged value of the history, unless a quiet run passes', async () => {
+  const { addresses } = await startCluster({ nodes: 1 })
+  const line = `check -s ${addresses.join()} --history own.db --record -o json=report.json`
+  const runAfterDamage = (more: string) => {
+    using database = new DatabaseSync('own.db')
+    database.exec("update latest set recording = x'07'")
+    return run(line + more)
+  }
+  await run(line)
+  expect(await runAfterDamage(' -q')).toEqual({ exitCode: 0, stdout: '', stderr: '' })
+  expect((await runAfterDamage('')).stderr).toContain('Warning RP1240')
 })
