@@ -60,6 +60,7 @@ export const passed = (evidence: ReleaseEvidence): Ruling => {
       ...refusalNotes(evidence),
       ...evidence.verdicts.flatMap((own) => timerNotes(own, evidence)),
       ...evidence.verdicts.flatMap(describeUsualWaits),
+      ...evidence.verdicts.flatMap(describeOpenWaits),
       ...(staleAge === null ? rolloutNotes(snapshot, release, verdicts, aloneSeconds) : []),
     ],
     steps: [
@@ -134,4 +135,14 @@ const describeUsualWaits = (own: HandlerVerdict): readonly string[] => {
     )
   }
   return notes
+}
+
+/** If a handler's calls have always taken long, a lost signal looks like a new approval step. Only the user can tell them apart. */
+const describeOpenWaits = (own: HandlerVerdict): readonly string[] => {
+  const released = own.groups.filter(({ started }) => started[0] <= own.releaseSeconds)
+  const waiting = released.filter((group) => isOpen(group) && group.position?.kind === 'signal')
+  const position = waiting[0]?.position
+  if (position === undefined || 2 * countOf(waiting) <= countOf(released)) return []
+  const wait = positionText(position, own.service, countOf(waiting))
+  return [`Most calls to ${handlerKey(own)} ${wait}. The code after it was not verified.`]
 }

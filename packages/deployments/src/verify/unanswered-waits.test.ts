@@ -4,7 +4,7 @@ import type { CallGroup } from '@restate-preflight/core/model'
 import { type Behavior, type Call, calls } from '@restate-preflight/engine/test/traffic'
 import type { ClusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
-import { wait } from '../../test/agreement/parts.ts'
+import { limited, wait } from '../../test/agreement/parts.ts'
 import { released, watched } from '../../test/releases.ts'
 
 const waitFor = (name: string): Behavior => ({ ...wait, shows: { position: { kind: 'signal', name } } })
@@ -50,13 +50,18 @@ describe.for([
     expect(await verify(all)).toMatchObject({ exitCode: 0 })
   })
 
+  it.for([review, payment])('names a new approval step if calls have always taken long', async (how) => {
+    const report = await verify([...arrive(-600, 0, 5), ...arrive(0, 130, 1, how)])
+    expect(report).toMatchObject({ exitCode: 0 })
+    expect(report.notes.join()).toContain('Most calls to Cart/add wait for the promise or signal')
+  })
+
   it('needs calls of its own', async () => {
     expect(await verify(arrive(-600, 0, 20))).toMatchObject({ exitCode: 3 })
   })
 
   it.for<readonly [string, readonly Call[]]>([
     ['all of its calls wait', [...lastMinute, ...arrive(0, 130, 1)]],
-    ['all wait, and no lull shows a usual duration', [...arrive(-600, 0, 5), ...arrive(0, 130, 1)]],
     ['half of its calls wait', [...arrive(-600, 0, 20), ...arrive(0, 130, 2)]],
     [
       'as many again wait for another promise',
@@ -75,6 +80,13 @@ describe.for([
   ])('fails if %s', async ([, all]) => {
     expect(await verify(all)).toMatchObject({ exitCode: 1 })
   })
+})
+
+it('fails a release whose calls wait for longer than a set duration', async () => {
+  const all = [...arrive(-600, 0, 5), ...arrive(0, 130, 1)]
+  const change = (_: ClusterBuilder, now: number) =>
+    released({ calls: [all], ageSeconds: now, ...limited({ durationSeconds: 5 }) })
+  expect(await watched([], { change })).toMatchObject({ exitCode: 1 })
 })
 
 it('check does not blame a release for waits that the previous revision has too', () => {

@@ -5,7 +5,6 @@ import type { CallLimits } from './limits.ts'
 import {
   counting,
   countOf,
-  countOlder,
   groupsIn,
   hasSucceeded,
   isOpen,
@@ -75,8 +74,8 @@ export const learnExpectations = (
   const released = own.filter(hasSucceeded)
   const hasSlowed =
     isNewRelease &&
-    ((released.length > 0 && quantileSeconds(released, 1 - thresholds.slowedShare) >= lateAfter(median)) ||
-      (watchSeconds !== undefined && haveBegunToWait(before, own)))
+    released.length > 0 &&
+    quantileSeconds(released, 1 - thresholds.slowedShare) >= lateAfter(median)
   const usualSeconds = usualDuration(groups.filter(({ state }) => state !== 'failed'))
   // Calls that arrive a moment before a release can run on its code.
   const past = groups.filter((group) => !isNewRelease || changedAgo(group).newest > releaseSeconds)
@@ -110,18 +109,6 @@ export const learnExpectations = (
     isTimeoutAnError,
     isNewRelease,
   }
-}
-
-/** Whether most calls of a release wait for a signal, and for far longer than most earlier calls needed to end. */
-const haveBegunToWait = (before: readonly CallGroup[], own: readonly CallGroup[]): boolean => {
-  const lateSeconds = lateAfter(quantileSeconds(before, 0.5))
-  const waiting = countOf(
-    own.filter(({ position, seconds }) => position?.kind === 'signal' && seconds >= lateSeconds),
-  )
-  return (
-    waiting >=
-    Math.max(thresholds.manyCalls, thresholds.slowedShare * countOlder(own, 'started', lateSeconds))
-  )
 }
 
 /** A restart of the service fails all calls within a moment. */
