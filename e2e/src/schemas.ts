@@ -14,6 +14,12 @@ export const expectDescribed = async (args: readonly string[], stdout: string): 
   }
 }
 
+/**
+ * A test that relays the traffic between nodes calls this before it starts them. On a busy machine, compiling blocks the process for longer
+ * than the election timeout of the metadata store, which is 1 to 2 s.
+ */
+export const compileReportSchema = async (): Promise<void> => void (await validatorOf('report'))
+
 const schemaOf = (args: readonly string[]): string | null => {
   if (args.includes('--watch') || args[args.indexOf('-o') + 1] !== 'json') return null
   const [command = '', subcommand = ''] = args

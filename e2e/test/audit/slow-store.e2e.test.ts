@@ -13,6 +13,7 @@ import { eventually } from '../../src/eventually.ts'
 import { metadataLeader } from '../../src/metadata-leader.ts'
 import { check, preflight } from '../../src/preflight.ts'
 import { program } from '../../src/program.ts'
+import { compileReportSchema } from '../../src/schemas.ts'
 import { quantileMs, slowDisk, untilWritesTake, whyNoSlowDisk } from '../../src/slow-disk.ts'
 
 const skip = program('ss', 'ss').skip ?? whyNoSlowDisk
@@ -53,6 +54,7 @@ describe.skipIf(skip)(`the cause of a slow store${skip === undefined ? '' : ` (s
     )
 
   beforeAll(async () => {
+    await compileReportSchema()
     const ports = await findFreePorts(3)
     const links = ports.map((port) => `http://127.0.0.1:${port}`)
     const env = { RESTATE_METADATA_CLIENT__ADDRESSES: JSON.stringify(links) }

@@ -6,6 +6,7 @@ import { findFreePorts, type LocalCluster, startCluster } from '@restate-preflig
 import { counterIn } from '@restate-preflight/local-cluster/harness'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { check, fixture, preflight, problems } from '../../src/preflight.ts'
+import { compileReportSchema } from '../../src/schemas.ts'
 
 const delayed = (from: Socket, to: Socket) =>
   from
@@ -49,6 +50,7 @@ describe('a sound metadata store with a member that is 15 ms away', () => {
   }
 
   beforeAll(async () => {
+    await compileReportSchema()
     const [port] = await findFreePorts(1)
     cluster = running.use(
       await startCluster({
