@@ -2,10 +2,12 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { repository } from './action-runner.ts'
 
-/** The first code block of a guide that contains this text. */
+/** The first code block of a guide that contains this text. A block in a list keeps its indentation. */
 export const blockOf = async (guide: string, text: string): Promise<string> => {
   const page = await readFile(join(repository, 'docs/how-to', `${guide}.md`), 'utf8')
-  const block = [...page.matchAll(/^```\w+\n(.*?)^```/gms)].find(([, code]) => code?.includes(text))?.[1]
+  const block = [...page.matchAll(/^( *)```\w+\n(.*?)^\1```/gms)].find(([, , code]) =>
+    code?.includes(text),
+  )?.[2]
   if (block === undefined) throw new Error(`${guide}.md has no code block with "${text}"`)
   return block
 }

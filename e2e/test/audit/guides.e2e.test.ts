@@ -1,4 +1,4 @@
-/** Follows three guides on one real cluster, whose damage grows from test to test. With PREFLIGHT_RECORD=1, it saves their screens. */
+/** Follows four guides on one real cluster, whose damage grows from test to test. With PREFLIGHT_RECORD=1, it saves their screens. */
 import { once } from 'node:events'
 import { copyFile, writeFile } from 'node:fs/promises'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
@@ -55,7 +55,7 @@ it('an audit finds a value that was written back, alerts, and passes after its r
   expect(await succeeds(reader, nightly)).toBe('')
   await ctl('metadata put --key bifrost_config old.json')
   await succeeds(reader, 'restate-preflight wait --for consistency/cache-matches-store')
-  const damaged = await reader.see('audit-fails')
+  const damaged = await reader.see('audit-fails', 'docs/how-to/recover.md')
   expect(await reader.run(nightly)).toMatchObject({
     exitCode: 1,
     stdout: expect.stringContaining('bifrost_config'),
@@ -79,7 +79,7 @@ it('an audit finds a value that was written back, alerts, and passes after its r
 
   await succeeds(reader, /restatectl metadata patch(?:.*\\\n)*.*/.exec(damaged)?.[0] ?? 'false')
   await succeeds(reader, 'restate-preflight check audit --record')
-  expect(await reader.see('audit-history')).toMatch(/ F +failed [^]* [AB] +passed /)
+  expect(await succeeds(reader, 'restate-preflight history')).toMatch(/ F +failed [^]* [AB] +passed /)
 })
 
 it('a gate deploys, refuses without a node, and accepts a waiver', async () => {
@@ -100,7 +100,9 @@ it('a gate deploys, refuses without a node, and accepts a waiver', async () => {
   await reader.see('node-down', 'README.md')
   expect(await reader.see('gate-fails')).not.toContain('Deployed.')
   await succeeds(reader, await reader.block('waiver add'))
-  expect(await reader.see('gate-waived')).toContain('Deployed.')
+  expect(await succeeds(reader, 'restate-preflight gate pre-deploy -- ./deploy.sh')).toMatch(
+    /WAIVED[^]*Deployed\./,
+  )
 })
 
 // Skipped only without Prometheus, and never with CI=true.

@@ -14,8 +14,8 @@ export interface Reader {
   readonly env: Record<string, string>
   /** The code block that contains this text. */
   block(text: string): Promise<string>
-  /** Saves the block that begins with the name of this file. */
-  copy(file: string): Promise<void>
+  /** Saves the block that begins with the name of this file, from this guide or another one. */
+  copy(file: string, from?: string): Promise<void>
   run(script: string): Promise<Pick<Outcome, 'stdout'> & { readonly exitCode?: number }> & { kill(): boolean }
   /** Runs the command of a screen, and returns its output. Its result must be the recorded one. */
   see(screen: string, page?: string): Promise<string>
@@ -62,7 +62,8 @@ export const openGuide = async (guide: string, cluster: LocalCluster): Promise<R
     block,
     run,
     record,
-    copy: async (file) => writeFile(join(folder, file), await block(` ${file}\n`)),
+    copy: async (file, from = guide) =>
+      writeFile(join(folder, file), toReal(await blockOf(from, ` ${file}\n`))),
     see: async (screen, page = `docs/how-to/${guide}.md`) => {
       const text = await readFile(join(repository, page), 'utf8')
       const command =

@@ -114,7 +114,7 @@ describe('after a restore that has kept the prefix of the snapshots, all calls a
     await witness.expectCallsAcrossRestart()
   })
 
-  it('the steps of the upgrade page and the loss of a node, once the logs have passed the snapshots', async () => {
+  it('the steps of the guide to recovery and the loss of a node, once the logs have passed the snapshots', async () => {
     const { cluster, witness } = await startRestored()
     const { ctl, idOf, replicasOf } = operatorOf(() => cluster)
     await growLogs(cluster)
