@@ -42,9 +42,9 @@ describe('the table of results', () => {
     )
   })
 
-  it('differs from a release only if the upgrade page has the case, with exactly its codes and an action', () => {
-    const page = ['how-to/upgrade', 'reference/earlier-releases']
-      .map((name) => readFileSync(new URL(`../../../docs/${name}.md`, import.meta.url), 'utf8'))
+  it('differs from a release only if a table has the case, with exactly its codes and an action', () => {
+    const page = ['../../../docs/how-to/upgrade.md', './corrected-results.md']
+      .map((path) => readFileSync(new URL(path, import.meta.url), 'utf8'))
       .join('\n')
     const rows = page.split('\n').map((line) => line.split(/ *\| */u).slice(1, -1))
     const changes = results.flatMap(({ run, earlier, today, corrected = run }) =>

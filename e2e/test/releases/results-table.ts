@@ -8,7 +8,7 @@ export interface Result {
   /** By release. */
   readonly earlier: Readonly<Record<string, number>>
   readonly today: number
-  /** The title of its line on the upgrade page. */
+  /** The title of its line on the upgrade page, or in `corrected-results.md`. */
   readonly corrected: string | undefined
 }
 
