@@ -75,7 +75,6 @@ it('an audit finds a value that was written back, alerts, and passes after its r
   response.end()
   await stop()
   expect(text).toContain('bifrost_config')
-  await reader.record('audit-alert', 'text', text.replaceAll(`:${port}`, ':9122'))
 
   await succeeds(reader, /restatectl metadata patch(?:.*\\\n)*.*/.exec(damaged)?.[0] ?? 'false')
   await succeeds(reader, 'restate-preflight check audit --record')

@@ -19,8 +19,6 @@ export interface Reader {
   run(script: string): Promise<Pick<Outcome, 'stdout'> & { readonly exitCode?: number }> & { kill(): boolean }
   /** Runs the command of a screen, and returns its output. Its result must be the recorded one. */
   see(screen: string, page?: string): Promise<string>
-  /** With `npm run record`, saves a screen for the guides. */
-  record(screen: string, command: string, output: string): Promise<void>
 }
 
 export const openGuide = async (guide: string, cluster: LocalCluster): Promise<Reader> => {
@@ -51,7 +49,8 @@ export const openGuide = async (guide: string, cluster: LocalCluster): Promise<R
       reject: false,
       timeout: 300_000,
     })
-  const record: Reader['record'] = async (screen, command, output) => {
+  /** With `npm run record`, saves a screen for the guides. */
+  const record = async (screen: string, command: string, output: string): Promise<void> => {
     if (!isRecording) return
     await mkdir(screens, { recursive: true })
     await writeFile(join(screens, `${screen}.txt`), `── ${command} ─\n${toShown(output)}\n`)
@@ -61,7 +60,6 @@ export const openGuide = async (guide: string, cluster: LocalCluster): Promise<R
     env,
     block,
     run,
-    record,
     copy: async (file, from = guide) =>
       writeFile(join(folder, file), toReal(await blockOf(from, ` ${file}\n`))),
     see: async (screen, page = `docs/how-to/${guide}.md`) => {
