@@ -86,8 +86,8 @@ describe('a collector that uses TLS', () => {
   it('fails if the server requires a client certificate and there is none', async () => {
     await using server = await secure('server', mutual)
     const error = await refusal(clientWith(trusting).get(`https://localhost:${server.port}/`))
-    // TLS 1.3 rejects the client after the handshake, so all that is seen here is a closed connection.
-    expect(error.code).toBe('RP5007')
+    expect(error.code).toBe('RP5009')
+    expect(error.layers.at(-1)).toContain('it requires a trusted client certificate')
   })
 
   it('names its files by their configuration keys', async () => {
