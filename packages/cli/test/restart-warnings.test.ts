@@ -30,6 +30,7 @@ const exceptions: Readonly<Record<string, string>> = {
   'health/node-alive no-answer': 'can-i counts the node as down.',
   'health/one-metadata-leader two-leaders': 'The backup that it asks for, and the repair, both stop members.',
   'health/replicas-intact replica-broken': 'can-i does not count a broken replica.',
+  'health/snapshots-taken ahead-of-log': 'can-i has the rule snapshots-ahead.',
   'health/storage-not-stalled background-errors': 'The repair is a restart, once the disk works.',
   'health/survives-node-loss connection': 'can-i has the rule connection-broken.',
   'provisioning/auto-provision-limited several': 'The repair is a restart with another setting.',

@@ -211,7 +211,7 @@ describe('the writes that are computed', () => {
     expect(JSON.stringify(whileDown)).toMatch(/Bring n3 \(N3\) back|Start restate-server on n3/)
     const whileAhead = await listSteps(withSnapshotsAhead(build()))
     expect(listWrites(whileAhead).filter((write) => !/^snapshots create$| freeze$/.test(write))).toEqual([])
-    expect(JSON.stringify(whileAhead)).toContain('explain health/snapshots-taken')
+    expect(JSON.stringify(whileAhead)).toContain('explain recover')
   })
 
   it.each([

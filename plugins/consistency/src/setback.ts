@@ -12,8 +12,8 @@ export const wentBack = {
   fix: [
     'If you have restored a backup, check that the current version of each service is registered. Otherwise, find out who has changed the volumes or the metadata, and check the state of your services.',
     {
-      text: 'After a restore, also move partition snapshots to an empty prefix. Otherwise, a new replica can start from a state that the restore has undone. For the steps, see `ahead-of-log` in:',
-      command: preflight('explain', 'health/snapshots-taken'),
+      text: 'After a restore, also move partition snapshots to an empty prefix. Otherwise, a new replica can start from a state that the restore has undone. For the steps, see:',
+      command: preflight('explain', 'recover'),
     },
   ],
 } as const

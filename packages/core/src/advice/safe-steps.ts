@@ -110,7 +110,7 @@ const letsNodeStart = (step: ActionText, snapshot: Snapshot): boolean => {
 /** New replicas start from such a snapshot and break. Restate also discards new snapshots, so a trim would lose records. */
 const replaceSnapshots: ActionDraft = {
   text: 'Do not trim logs, move replicas, or add or remove nodes yet, because the latest snapshots are ahead of their logs. Solve that first:',
-  command: preflight('explain', 'health/snapshots-taken'),
+  command: preflight('explain', 'recover'),
 }
 
 const isQuestion = (step: ActionText): boolean => {

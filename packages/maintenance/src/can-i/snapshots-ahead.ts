@@ -27,8 +27,8 @@ export const judgeSnapshotsAhead = (situation: Modelled): Judged | null => {
         command: restatectl('partitions', 'placement', 'freeze', '--reason', 'restore', all),
       }),
       toAction({
-        text: 'Move the snapshots to an empty prefix during the restarts. For all steps, see `ahead-of-log` in:',
-        command: preflight('explain', 'health/snapshots-taken'),
+        text: 'Move the snapshots to an empty prefix during the restarts. For all steps, see:',
+        command: preflight('explain', 'recover'),
       }),
     ],
     consequences: ['snapshots-ahead'],

@@ -79,7 +79,7 @@ export const snapshotsTaken = defineCheck({
         { text: 'Then take new snapshots:', command: restatectl('snapshots', 'create') },
         {
           text: 'Then get the command that ends the freeze:',
-          command: preflight('check', 'consistency/nothing-frozen'),
+          command: preflight('check', 'consistency/nothing-frozen', '-v'),
         },
       ],
     },
