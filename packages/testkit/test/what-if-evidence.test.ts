@@ -154,4 +154,24 @@ describe('the next segment of a log includes the node of the new leader', () => 
     expect(answerWithout(1, withFollower(5))).toBe('yes')
     expect(answerWithout(4, withFollower(4))).toBe('yes')
   })
+
+  it('which can be any worker if the follower is down', () => {
+    const { blockers } = without(componentsIn(withFollower(5).down('N5')), new Set([1]))
+    expect(blockers.map(({ kind }) => kind)).toEqual(['too-few-log-servers'])
+  })
 })
+
+it.each([
+  [5, 'not-now'],
+  [3_600, 'no'],
+])(
+  'waits for a member that has been a standby for %i s, unless it has lost its store',
+  (ageSeconds, answer) => {
+    const builder = clusterBuilder().change(
+      facts.ident,
+      (ident) => ({ ...ident, ageSeconds, metadataServerStatus: 'standby' as const }),
+      'N3',
+    )
+    expect(answerWithout(1, builder)).toBe(answer)
+  },
+)

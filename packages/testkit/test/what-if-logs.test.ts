@@ -1,9 +1,10 @@
 import { facts, without } from '@restate-preflight/core'
-import { beforeStep } from '@restate-preflight/core/host'
+import { segmentAfter } from '@restate-preflight/core/helpers'
+import { beforeStep, closedLogs, lifecycleOf } from '@restate-preflight/core/host'
 import type { Loglet, ReplicationProperty, StorageState } from '@restate-preflight/core/model'
 import { describe, expect, it } from 'vitest'
 import { clusterBuilder, type ClusterBuilder } from '../src/index.ts'
-import { componentsIn } from './what-if-clusters.ts'
+import { changeNodes, componentsIn, partsIn, setChain } from './what-if-clusters.ts'
 
 interface Tail {
   readonly nodeset: readonly number[]
@@ -92,6 +93,10 @@ describe('a log', () => {
     expect(answerWithout(2, withTail(2, { nodeset: [1, 2], sequencer: 1 }))).toBe('no')
   })
 
+  it('gets that segment also after its sequencer has failed', () => {
+    expect(answerWithout(1, withTail(3, { nodeset: [1, 2], sequencer: 1 }))).toBe('yes')
+  })
+
   it('needs its sequencer on a node without a log server', () => {
     const cluster = withTail(7, { nodeset: [1, 2, 3, 4, 5], sequencer: 6, workers: [6, 7] })
     expect(answerWithout(6, cluster)).toBe('yes')
@@ -126,5 +131,65 @@ describe('a log', () => {
       })),
     }))
     expect(without(componentsIn(growing, beforeStep), new Set([stopped])).answer).toBe(answer)
+  })
+})
+
+describe('a log without a replicated segment at its end', () => {
+  const sealed = (permanent: boolean): Loglet => ({ kind: 'sealed', permanent, params: null })
+  const endingIn = (loglet: Loglet, nodes = 3) =>
+    setChain(clusterBuilder({ nodes, partitions: 1 }), 0, loglet)
+  const lossesWithout = (node: number, builder: ClusterBuilder) =>
+    without(
+      componentsIn(builder).filter(({ subsystem }) => subsystem === 'logs'),
+      new Set([node]),
+    ).blockers.map(({ kind }) => kind)
+
+  it.each<[string, Loglet, number, readonly string[]]>([
+    ['needs all workers if it is local', { kind: 'local', params: '0' }, 2, ['log-on-one-node']],
+    ['needs all workers if it is in memory', { kind: 'in-memory', params: '0' }, 3, ['log-on-one-node']],
+    ['needs two log servers for its next segment if it is sealed', sealed(false), 2, ['too-few-log-servers']],
+    ['can do without a third log server', sealed(false), 3, []],
+    ['needs no log server if it is sealed permanently', sealed(true), 2, []],
+  ])('%s', (_, loglet, nodes, losses) => {
+    expect(lossesWithout(2, endingIn(loglet, nodes))).toEqual(losses)
+  })
+
+  it.each([
+    [false, []],
+    [true, [0]],
+  ])('is only closed if its seal is permanent: %s', (permanent, closed) => {
+    const snapshot = endingIn(sealed(permanent)).build()
+    expect(closedLogs(snapshot, lifecycleOf(snapshot))).toEqual(closed)
+  })
+})
+
+describe('the next segment', () => {
+  const nextIn = (builder: ClusterBuilder) => {
+    const { logs, configuration } = partsIn(builder)
+    return segmentAfter(logs.logs[0] ?? expect.unreachable(), logs, configuration) ?? expect.unreachable()
+  }
+
+  it.each<[string, readonly number[], ReplicationProperty, boolean]>([
+    ['nothing has changed', [1, 2, 3], { node: 2 }, false],
+    ['it has another replication', [1, 2, 3], { node: 1 }, true],
+    ['one of its log servers is read-only', [1, 2, 5], { node: 2 }, true],
+    ['a new one would have fewer log servers', [1, 2, 3, 5], { node: 2 }, false],
+  ])('replaces the last one or not if %s', (_, nodeset, replication, isReplaced) => {
+    const builder = changeNodes(clusterBuilder({ nodes: 5 }), { 5: { storageState: 'read-only' } })
+    expect(nextIn(builder).replaces({ nodeset, replication })).toBe(isReplaced)
+  })
+
+  // Restate selects two log servers in each region, and does not look at their zones.
+  const pairs = ['eu.a', 'eu.b', 'eu.b', 'us.a', 'us.b', 'us.b']
+  const singles = ['eu.a', 'eu.b', 'eu.c', 'us.a', 'us.a', 'us.a']
+
+  it.each<[string, readonly string[], readonly number[], readonly number[], boolean]>([
+    ['can have two zones only if it is the first', pairs, [], [], false],
+    ['keeps three of four zones with any sequencer', pairs, [1, 2, 4, 5], [], true],
+    ['can lose one of three zones to a new sequencer', pairs, [1, 2, 5, 6], [], false],
+    ['keeps three zones if a node returns and becomes the sequencer', singles, [1, 2, 4, 5], [3], true],
+  ])('with copies in two regions and three zones %s', (_, places, nodeset, down, reached) => {
+    const next = nextIn(withTail(6, { replication: { region: 2, zone: 3 }, places, nodeset, sequencer: 1 }))
+    expect(next.quorumOf({ has: (id) => !down.includes(id) }).reached).toBe(reached)
   })
 })

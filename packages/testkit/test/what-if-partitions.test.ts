@@ -1,9 +1,9 @@
 import { facts, without } from '@restate-preflight/core'
-import { beforeStep } from '@restate-preflight/core/host'
+import { beforeStep, brokenBeside } from '@restate-preflight/core/host'
 import type { ReplicaView } from '@restate-preflight/core/model'
 import { describe, expect, it } from 'vitest'
 import { clusterBuilder, type ClusterBuilder } from '../src/index.ts'
-import { componentsIn, seeReplicas } from './what-if-clusters.ts'
+import { changeNodes, changeView, componentsIn, seeReplicas, setDestinations } from './what-if-clusters.ts'
 
 /** The answer for the partitions alone. */
 const answerWithout = (node: number, builder: ClusterBuilder) =>
@@ -179,6 +179,74 @@ describe('a partition whose replicas all stop', () => {
     }))
     expect(answerWithout(1, busy)).toBe('yes')
     expect(answerWithout(1, cluster({ archived: '80', trimPoint: '30' }))).toBe('no')
+  })
+
+  const [own, other] = ['s3://own', 's3://other']
+
+  it.each([
+    ['can use a repository that all workers have', [own, own, own, own], 'yes'],
+    ['cannot if one worker has another repository', [own, own, own, other], 'no'],
+    [
+      'assumes that workers with unknown settings have the same repository',
+      [own, undefined, undefined, undefined],
+      'yes',
+    ],
+    ['assumes the same of the node that took the snapshot', [undefined, own, own, own], 'yes'],
+  ])('%s', (_, destinations, answer) => {
+    const trimmed = cluster({ archived: '30', trimPoint: '30' })
+    expect(answerWithout(1, setDestinations(trimmed, ...destinations))).toBe(answer)
+  })
+
+  it('does not need the repository on a worker that gets no replicas', () => {
+    const builder = setDestinations(cluster({ archived: '30', trimPoint: '30' }), own, own, own, null)
+    expect(answerWithout(1, changeNodes(builder, { 4: { workerState: 'draining' } }))).toBe('yes')
+  })
+
+  it('breaks on a snapshot that is ahead of the log, even if only some workers would find it', () => {
+    expect(answerWithout(1, setDestinations(cluster({ archived: '9000' }), own, null, null, null))).toBe(
+      'yes',
+    )
+    expect(answerWithout(1, setDestinations(cluster({ archived: '9000' }), own, own, null, null))).toBe('no')
+  })
+
+  it('starts from the latest snapshot that any admin node has seen', () => {
+    const builder = changeView(cluster({ archived: '30', trimPoint: '30' }), 'N1', 1, { archivedLsn: '10' })
+    expect(answerWithout(1, builder)).toBe('yes')
+  })
+
+  it('cannot start on another node while its placement is frozen', () => {
+    const placementPolicy = { freeze: { reason: 'restore' } }
+    const frozen = cluster({}).change(facts.epoch, (epoch) => epoch && { ...epoch, placementPolicy }, '0')
+    expect(answerWithout(1, frozen)).toBe('no')
+  })
+
+  it.each<[string, Partial<ReplicaView>, string]>([
+    ['broken', { brokenReason: 'ahead-of-log' }, 'no'],
+    ['catching up', { replayStatus: 'catching-up' }, 'not-now'],
+    ['in the older segment, which the others have seen it leave', { lastAppliedLsn: '39' }, 'yes'],
+  ])('judges its other replica if one admin node shows it as %s', (_, seen, answer) => {
+    expect(answerWithout(1, changeView(cluster({ replicas: [1, 2], trimPoint: '1' }), 'N3', 2, seen))).toBe(
+      answer,
+    )
+  })
+
+  it('does not count a replica that is catching up as ready because its node is', () => {
+    const builder = seeReplicas(cluster({ replicas: [1, 2] }), 4, (id) =>
+      id === 2 ? { replayStatus: 'catching-up' } : null,
+    )
+    expect(answerWithout(3, builder.down('N1'))).toBe('not-now')
+  })
+
+  it('waits for a replica that lags if the earlier read showed no replicas', () => {
+    const lagging = seeReplicas(cluster({ replicas: [1, 2] }), 4, (id) =>
+      id > 2 ? null : { lastAppliedLsn: id === 1 ? '50' : '45' },
+    )
+    const components = componentsIn(lagging, (parts) => ({ ...beforeStep(parts), earlierViews: new Map() }))
+    expect(without(components, new Set([1])).answer).toBe('not-now')
+  })
+
+  it('is not broken if it has no replica set, because it was stopped on purpose', () => {
+    expect(brokenBeside(componentsIn(cluster({ replicas: [], trimPoint: '1' })), new Set([4]))).toEqual([])
   })
 
   it('needs the log servers of older segments', () => {
