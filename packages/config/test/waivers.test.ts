@@ -145,6 +145,16 @@ waivers:
       'targets[0]: "N3" is not of the form KIND=ID, for example node=N3 or partition=4',
     ],
     [
+      'for informational findings, which do not count',
+      { severity: 'info' },
+      'severity: "info" is not low, medium, high or critical',
+    ],
+    [
+      'for a target of an unknown kind',
+      { targets: ['nodes=N3'] },
+      'targets[0]: "nodes=N3" is not of the form KIND=ID, for example node=N3 or partition=4',
+    ],
+    [
       'with a fingerprint that was read as a number',
       { cluster: 9223372036854775809 },
       'cluster: 9223372036854776000 is not a cluster name, or a cluster fingerprint in quotes',

@@ -76,4 +76,5 @@ it('a waived finding does not decide the gate, so the others are re-checked', as
       ['test/slow', 'transient', undefined],
     ],
   )
+  expect(report.waivers?.entries.map(({ findings }) => findings)).toEqual([[report.findings[0]?.id]])
 })

@@ -11,6 +11,7 @@ import { type ClusterBuilder, clusterBuilder, testTime } from '@restate-prefligh
 import { describe, expect, it } from 'vitest'
 import { alive, run as runOnce, sourceOf, testClock } from '../../../test/runs.ts'
 import { runChecks } from '../run.ts'
+import { awaitedRestarts, type Glimpses, glimpsesAfter, showsLoop } from './restarts.ts'
 
 const noLoop = defineCheck({
   id: 'test/no-loop',
@@ -164,5 +165,58 @@ describe('deliberate restarts in an old cluster', () => {
   ])('pass: %s', async (_, starts, expectedSeconds) => {
     const { causes, seconds } = await run(starts)
     expect({ causes, seconds }).toEqual({ causes: [], seconds: expectedSeconds })
+  })
+})
+
+describe('the reads of a run', () => {
+  /** The second of a read, and the generation and age of N2, which is down without them. */
+  type Read = readonly [second: number, generation?: number, ageSeconds?: number]
+
+  const remember = (reads: readonly Read[]): Glimpses => {
+    let glimpses: Glimpses = new Map()
+    for (const [second, generation, ageSeconds = 0] of reads) {
+      const builder = clusterBuilder()
+      if (generation === undefined) builder.down('N2')
+      else
+        builder.change(
+          facts.ident,
+          (ident) => ({ ...ident, nodeId: { id: 2, generation }, ageSeconds }),
+          'N2',
+        )
+      const endedAt = new Date(Date.parse(testTime) + second * 1_000).toISOString()
+      glimpses = glimpsesAfter(glimpses, { ...builder.build(), endedAt })
+    }
+    return glimpses
+  }
+
+  it.each([
+    [20, true],
+    [600, false],
+  ])('take restarts that are %i seconds apart as a loop: %s', (gap, isLoop) => {
+    expect(showsLoop(remember([0, 1, 2, 3].map((count) => [count * gap, 3 + count, 10 - count])))).toBe(
+      isLoop,
+    )
+  })
+
+  it.each<[string, readonly Read[], readonly string[]]>([
+    [
+      'has kept running',
+      [
+        [0, 3, 5],
+        [5, 3, 10],
+      ],
+      [],
+    ],
+    [
+      'has started again between two reads',
+      [
+        [0, 3, 5],
+        [5, 4, 1],
+      ],
+      ['n2 (N2) to keep running'],
+    ],
+    ['did not answer in between', [[0, 3, 5], [2], [5, 3, 10]], ['n2 (N2) to keep running']],
+  ])('decide whether to wait for a young node with few starts that %s', (_, reads, awaited) => {
+    expect(awaitedRestarts(remember(reads), clusterBuilder().build())).toEqual(awaited)
   })
 })
