@@ -1,4 +1,4 @@
-import type { V1ConfigMap, V1Pod } from '@kubernetes/client-node'
+import type { V1ConfigMap, V1Pod, V1StatefulSet } from '@kubernetes/client-node'
 import { ApiError } from '../src/api-error.ts'
 import type { ApiRequest } from '../src/api-request.ts'
 import type { KubernetesApi } from '../src/api.ts'
@@ -20,6 +20,7 @@ export interface GuardApi {
 export const guardApi = (
   pods: readonly V1Pod[] = [0, 1, 2].map((ordinal) => pod(ordinal).object),
   state = emptyState,
+  owner: V1StatefulSet | null = statefulSet(),
 ): GuardApi => {
   const requests: string[] = []
   const failing = new Set<string>()
@@ -35,7 +36,7 @@ export const guardApi = (
     'get pods': (request) =>
       pods.find(({ metadata }) => metadata?.name === request.name) ?? refuse(request, 404),
     'list pods': () => ({ items: pods }),
-    'get statefulsets': () => statefulSet(),
+    'get statefulsets': (request) => owner ?? refuse(request, 404),
     'list poddisruptionbudgets': () => ({ items: [] }),
     'get configmaps': () => stored,
     'update configmaps': (request) => {

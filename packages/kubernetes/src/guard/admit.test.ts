@@ -2,7 +2,7 @@ import type { V1Pod } from '@kubernetes/client-node'
 import { facts } from '@restate-preflight/core'
 import { describe, expect, it } from 'vitest'
 import { guardApi } from '../../test/guard-api.ts'
-import { pod, podWithStatus, working } from '../../test/guard-objects.ts'
+import { pod, podWithStatus, statefulSet, working } from '../../test/guard-objects.ts'
 import { cluster, degraded, guardIn, type Scene } from '../../test/guard-scenes.ts'
 import type { AdmissionRequest } from './admission.ts'
 import { admitter } from './admit.ts'
@@ -118,4 +118,32 @@ it('lets a pod go that would not start again, with a warning', async () => {
     isAllowed: true,
     warning: expect.stringContaining('disabled, and would exit when it starts') as unknown,
   })
+})
+
+it('says that it allows a dry run, and approves nothing', async () => {
+  const { ask, state } = start()
+  expect(await ask({ ...deletion(), dryRun: true })).toEqual({
+    isAllowed: true,
+    warning: expect.stringContaining('restate-preflight allows this.') as unknown,
+  })
+  expect(state().approvals).toEqual([])
+})
+
+it('approves no pod for a scale-down, because the deletions that follow are judged', async () => {
+  const { ask, state, errors } = start()
+  const annotations = { 'restate-preflight/allow-replicas': '2' }
+  const scaleDown: AdmissionRequest = {
+    ...deletion(),
+    operation: 'UPDATE',
+    resource: { resource: 'statefulsets' },
+    name: 'restate',
+    oldObject: { ...statefulSet(3) },
+    object: { ...statefulSet(2, { annotations }) },
+  }
+  expect([await ask(scaleDown), state().approvals, errors]).toEqual([allowed, [], []])
+})
+
+it('lets other operations on a pod pass without a read', async () => {
+  const { ask, requests } = start({ restate: degraded })
+  expect([await ask({ ...deletion(), operation: 'UPDATE' }), requests]).toEqual([allowed, []])
 })

@@ -24,3 +24,8 @@ it('leaves a pod that is not ready to Kubernetes', () => {
   expect(exhaustedBudget(budgets({}), pod(0).object)).toBe('used')
   expect(exhaustedBudget(budgets({}), { ...pod(0).object, status: {} })).toBeNull()
 })
+
+it('takes a pod as ready whatever other conditions it has', () => {
+  const conditions = ['PodScheduled', 'Ready'].map((type) => ({ type, status: 'True' }))
+  expect(exhaustedBudget(budgets({}), { ...pod(0).object, status: { conditions } })).toBe('used')
+})

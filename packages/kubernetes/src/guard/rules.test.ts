@@ -79,6 +79,11 @@ const table: readonly (readonly [title: string, Scene, verdict: string])[] = [
     'denied by upgrade',
   ],
   ['an upgrade that would end a call', withOldCall(supported()), 'denied by upgrade'],
+  [
+    'a forbidden upgrade while a process waits to join',
+    { ...forbidden, restate: tooOld('', '').restate?.waiting(4) ?? expect.unreachable() },
+    'denied by upgrade',
+  ],
   ['a supported upgrade', supported(), 'safe by can-i'],
   ['an upgrade to the version in between', tooOld(official('1.7.2'), official('1.7.12')), 'safe by can-i'],
   [
@@ -98,6 +103,7 @@ const table: readonly (readonly [title: string, Scene, verdict: string])[] = [
     rollout(['1.7.2', '1.7.2', '1.8.1'], official('1.7.2'), official('1.8.1')),
     'safe by can-i',
   ],
+  ['a restart with the same image', tooOld(official('1.8.1'), official('1.8.1')), 'safe by can-i'],
   ['a rollback', rollout(['1.8.1'], official('1.8.1'), official('1.6.2')), 'safe by can-i'],
   [
     'a rollback of the first pod',
@@ -225,6 +231,11 @@ const table: readonly (readonly [title: string, Scene, verdict: string])[] = [
   ['the only node', alone, 'denied by single-node'],
   ['the only node may restart', { ...alone, settings: { singleNode: 'allow' } }, 'safe by can-i'],
   [
+    'the only node may restart while another process waits to join',
+    { ...alone, restate: cluster(1).waiting(2), settings: { singleNode: 'allow' } },
+    'safe by can-i',
+  ],
+  [
     'that choice is only for one node',
     { restate: degraded, settings: { singleNode: 'allow' } },
     'denied by can-i',
@@ -240,10 +251,32 @@ const table: readonly (readonly [title: string, Scene, verdict: string])[] = [
     { restate: unprovisionedBuilder(), pods: addressed },
     'anyway by not-provisioned',
   ],
+  [
+    'a scale-down before provisioning also removes a pod that does not run',
+    {
+      change: scale(4, 2),
+      restate: unprovisionedBuilder(),
+      pods: [...addressed, { ...pod(3), running: false }],
+    },
+    'anyway by not-provisioned',
+  ],
+  [
+    'it also removes a pod that runs, but was not read',
+    { change: scale(4, 2), restate: unprovisionedBuilder(), pods: [...addressed, pod(3)] },
+    'denied by nodes-unread',
+  ],
   ['only other nodes wait to be provisioned', { restate: unprovisionedBuilder() }, 'denied by nodes-unread'],
   [
     'the metadata store has no quorum',
     { restate: cluster().down('N2').down('N3').lose(facts.linearizableRead, 'N1', 'RP3001') },
+    'denied by metadata-unavailable',
+  ],
+  [
+    'it has no quorum, and only one of the pods that leave is down',
+    {
+      change: scale(3, 0),
+      restate: cluster().down('N2').down('N3').lose(facts.linearizableRead, 'N1', 'RP3001'),
+    },
     'denied by metadata-unavailable',
   ],
   ['no node answers', { restate: nothingAnswers }, 'denied by nodes-unread'],
@@ -255,6 +288,15 @@ const table: readonly (readonly [title: string, Scene, verdict: string])[] = [
     'safe by can-i',
   ],
   ['the pods have these addresses', { restate: clusterBuilder(), pods: addressed }, 'safe by can-i'],
+  [
+    'the nodes have other names, and the pods are their hosts',
+    {
+      restate: clusterBuilder().nodes((nodes) =>
+        nodes.map((node, index) => ({ ...node, address: `http://restate-${index}.restate:5122` })),
+      ),
+    },
+    'safe by can-i',
+  ],
   [
     'the node has not joined',
     { change: evict(pod(3)), statefulSet: statefulSet(4), restate: degraded },

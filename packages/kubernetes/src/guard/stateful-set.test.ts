@@ -1,7 +1,7 @@
 import type { V1StatefulSet, V1StatefulSetUpdateStrategy } from '@kubernetes/client-node'
 import { expect, it } from 'vitest'
 import { pod, statefulSet } from '../../test/guard-objects.ts'
-import { wantsToDelete } from './stateful-set.ts'
+import { isOperated, wantsToDelete } from './stateful-set.ts'
 
 const updating = (updateStrategy: V1StatefulSetUpdateStrategy): V1StatefulSet => ({
   ...statefulSet(),
@@ -17,4 +17,12 @@ it.each<[string, V1StatefulSet, boolean]>([
   ['is left to the user', updating({ type: 'OnDelete' }), false],
 ])('whether the controller deletes a pod that %s', (_, own, expected) => {
   expect(wantsToDelete(own, pod(1).object)).toBe(expected)
+})
+
+it.each([
+  [[], false],
+  [['Application', 'RestateCluster'], true],
+])('whether restate-operator manages a StatefulSet with the owners %j', (kinds, expected) => {
+  const ownerReferences = kinds.map((kind) => ({ apiVersion: 'v1', kind, name: 'shop', uid: kind }))
+  expect(isOperated(statefulSet(3, { ownerReferences }))).toBe(expected)
 })
