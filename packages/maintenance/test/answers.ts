@@ -1,8 +1,8 @@
 import { lifecycleOf } from '@restate-preflight/core/host'
 import type { ClusterBuilder } from '@restate-preflight/testkit'
 import type { Asked } from '../src/can-i/ask.ts'
-import type { Question } from '../src/can-i/question.ts'
-import { applyRules } from '../src/can-i/rules.ts'
+import type { Judged, Question } from '../src/can-i/question.ts'
+import { applyRules, rules } from '../src/can-i/rules.ts'
 import { type Asking, situationOf } from '../src/can-i/situation.ts'
 
 /** The answer of the rules for a recording of this cluster, unless `asking` has earlier reads. */
@@ -24,4 +24,11 @@ export const answerFor = (
     ...asking,
   })
   return { ...applyRules(situation), situation }
+}
+
+/** The answer of one rule, whatever the rules before it say; null if it has none. */
+export const applyRule = (name: string, ...args: Parameters<typeof answerFor>): Judged | null => {
+  const rule = rules.find((one) => one.name === name)
+  if (rule === undefined) throw new Error(`there is no rule ${name}`)
+  return rule.judge(answerFor(...args).situation)
 }

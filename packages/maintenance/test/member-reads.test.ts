@@ -178,6 +178,19 @@ describe('can-i stop', () => {
     expect([report.answer, clock.now()]).toEqual([answer, ms])
   })
 
+  it('measures the disks for the largest sets, although the answer is no at once', async () => {
+    const { source, clock } = running({ nodes: 4, fsyncMs: { N4: 700 } })
+    const question = { step: 'stop', nodes: { names: ['N1', 'N2'] }, withLargest: true, checks: [] } as const
+    const { report } = await canI({
+      ...question,
+      tool: { name: 'restate-preflight', version: '0' },
+      source,
+      clock,
+      signal,
+    })
+    expect([report.answer, report.largest?.sets]).toEqual(['no', [['N4']]])
+  })
+
   it('lets a slow node stop although writes then need another slow node', async () => {
     const shape = { nodes: 4, fsyncMs: { N1: 700, N2: 700 } }
     expect([await ask(shape, 1), await ask(shape, 3)]).toMatchObject([
@@ -192,6 +205,15 @@ describe('can-i stop', () => {
   ])('notes an unmeasured disk only if the stop of N%i relies on it', async (id, expected) => {
     const { answer, notes } = await ask({ fsyncMs: idle, recentWrites: { N1: quick, N2: quick } }, id)
     expect([answer, notes.filter((note) => note.includes('disk'))]).toEqual(['yes', expected])
+  })
+
+  it('notes no unmeasured disk that the quorums can do without', async () => {
+    const recentWrites = { N1: quick, N2: quick, N3: quick, N4: quick }
+    const { answer, notes } = await ask(
+      { nodes: 5, fsyncMs: { ...idle, N4: null, N5: null }, recentWrites },
+      4,
+    )
+    expect([answer, notes.filter((note) => note.includes('disk'))]).toEqual(['yes', []])
   })
 
   it.each<[string, MembersShape, readonly string[], string]>([

@@ -249,3 +249,41 @@ it.each([
   })
   expect({ ...asked, reads }).toMatchObject({ ...expected, reads: 2 })
 })
+
+it.each([
+  ['a yes', true, 3, { answer: 'yes', waitedMs: 0 }],
+  ['a no from a recording', false, 2, { answer: 'no', waitedMs: 0 }],
+])('does not use up the wait after %s', async (_, live, node, expected) => {
+  const { clock } = testClock()
+  const startMs = clock.now()
+  const { answer } = await askCluster({
+    source: { live, collect: async () => clusterBuilder().down('N3').build() },
+    checks: [],
+    questionFor: () => ({ step: 'stop', nodes: new Set([node]) }),
+    waitMs: 60_000,
+    signal: new AbortController().signal,
+    clock,
+  })
+  expect({ answer, waitedMs: clock.now() - startMs }).toEqual(expected)
+})
+
+it('gives the previous answer, and not that of an incomplete read, if the wait is cancelled', async () => {
+  const cancel = new AbortController()
+  let reads = 0
+  const { answer } = await askCluster({
+    source: {
+      live: true,
+      collect: async () => {
+        if (reads++ === 0) return clusterBuilder().down('N3').build()
+        cancel.abort()
+        return clusterBuilder().lose(facts.logs, 'cluster', 'RP6001').build()
+      },
+    },
+    checks: [],
+    questionFor: () => ({ step: 'stop', nodes: new Set([2]) }),
+    waitMs: 60_000,
+    signal: cancel.signal,
+    clock: testClock().clock,
+  })
+  expect(answer).toBe('no')
+})

@@ -2,6 +2,7 @@ import { facts } from '@restate-preflight/core'
 import { clusterBuilder, type ClusterBuilder, withExternalMetadata } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { answerFor } from '../../test/answers.ts'
+import { changeEpoch } from '../../test/changes.ts'
 import { buildCanIReport } from './build-can-i-report.ts'
 import { type Judged, noDetails } from './question.ts'
 
@@ -34,4 +35,20 @@ it('lists no nodes that can stop if it depends on nodes that this machine cannot
     exitCode: 3,
     largest: null,
   })
+})
+
+it('lists no nodes that can stop while calls wait', () => {
+  expect(setsIn(clusterBuilder().refusing('N1', 503))).toEqual([[]])
+})
+
+it('lists no nodes that can stop while a partition gets another leader', () => {
+  const leader = { nodeId: { id: 2, generation: 1 }, partitionId: 0 }
+  expect(setsIn(changeEpoch(clusterBuilder(), 0, { leader }))).toEqual([[]])
+})
+
+it('does not know which nodes can stop without the logs, or without the result of a check', () => {
+  expect(reportOf(clusterBuilder().lose(facts.logs)).largest).toBeNull()
+  const doubt: Judged = { ...noDetails, answer: 'unknown', because: 'a check has no result' }
+  const asked = answerFor(clusterBuilder(), { step: 'stop', nodes: new Set(), withLargest: true }, { doubt })
+  expect(buildCanIReport(asked, { tool: { name: '', version: '' }, abortedBy: null }).largest).toBeNull()
 })

@@ -1,11 +1,11 @@
-import { type Check, defineCheck, facts } from '@restate-preflight/core'
-import { systemClock } from '@restate-preflight/engine'
-import { aged } from '@restate-preflight/engine/test/runs'
+import { type Check, defineCheck, errorRecord, facts, type Snapshot } from '@restate-preflight/core'
+import { attachBanHistory, systemClock } from '@restate-preflight/engine'
+import { aged, testClock } from '@restate-preflight/engine/test/runs'
 import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { answerFor } from '../../test/answers.ts'
 import { fiveNodes } from '../../test/five-nodes.ts'
-import { askCluster } from './ask.ts'
+import { askCluster, type AskInput } from './ask.ts'
 import { noDetails } from './question.ts'
 
 const check = defineCheck({
@@ -205,5 +205,46 @@ describe('a finding that forbids restarts', () => {
       doubt: null,
       state: 'metadata-unavailable',
     })
+  })
+})
+
+describe('what is missing', () => {
+  const needsGossip = defineCheck({
+    id: 'test/gossip',
+    should: 'nodes agree',
+    per: 'node',
+    facts: { gossip: facts.gossip },
+    messages: { wrong: { summary: 'The nodes disagree', keepNodesRunning: true } },
+    run({ facts: { gossip }, report }) {
+      if (gossip.nodes.length === 0) report('wrong', {})
+    },
+  })
+
+  const answerWith = async (snapshot: Snapshot, checks: AskInput['checks'] = []) => {
+    const { answer } = await askCluster({
+      source: { live: false, collect: async () => snapshot },
+      checks,
+      questionFor: () => ({ step: 'restart', nodes: new Set([2]) }),
+      waitMs: 0,
+      signal: new AbortController().signal,
+      clock: testClock().clock,
+    })
+    return answer
+  }
+
+  it.each([
+    [true, 'unknown'],
+    [false, 'yes'],
+  ])('prevents a yes if it is the result of a required check: %s', async (required, answer) => {
+    const snapshot = clusterBuilder().lose(facts.gossip, 'N1', 'RP6004').build()
+    expect(await answerWith(snapshot, [{ check: needsGossip, required, options: {} }])).toBe(answer)
+  })
+
+  it.each([
+    ['unknown', errorRecord('RP6004')],
+    ['yes', null],
+  ])('decides about a required history: %s', async (answer, error) => {
+    const history = { isRequired: true, comparison: { history: 'history.db', runAt: null, error } }
+    expect(await answerWith(attachBanHistory(clusterBuilder().build(), history))).toBe(answer)
   })
 })

@@ -2,7 +2,7 @@ import { facts } from '@restate-preflight/core'
 import { lifecycleOf } from '@restate-preflight/core/host'
 import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
-import { answerFor } from '../../test/answers.ts'
+import { answerFor, applyRule } from '../../test/answers.ts'
 
 const ahead = () =>
   clusterBuilder().change(
@@ -48,4 +48,19 @@ it('keeps its yes if every worker has a replica already', () => {
     ahead(),
   )
   expect(answerFor(everywhere, stop).rule).not.toBe('snapshots-ahead')
+})
+
+it('believes a recording, which cannot be read again', () => {
+  expect(answerFor(ahead(), stop)).toMatchObject({ rule: 'snapshots-ahead', recheckMs: undefined })
+})
+
+it('leaves a removal to its steps, which begin with the snapshots', () => {
+  expect(answerFor(ahead(), { ...stop, step: 'remove' }).rule).toBe('node-still-used')
+})
+
+it('counts only the partitions whose replicas are known', () => {
+  // N2 has replicas of the partitions 0, 1 and 3.
+  expect(applyRule('snapshots-ahead', ahead().lose(facts.epoch, '0'), stop)?.because).toMatch(
+    /^2 partitions would/,
+  )
 })

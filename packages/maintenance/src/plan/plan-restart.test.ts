@@ -2,6 +2,7 @@ import { defineCheck, facts } from '@restate-preflight/core'
 import { testClock } from '@restate-preflight/engine/test/runs'
 import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
+import { withVersions } from '../../test/upgrades.ts'
 import { type PlanInput, planRestart } from './plan-restart.ts'
 
 const planOf = async (builder: ClusterBuilder, input: Partial<PlanInput> = {}) => {
@@ -101,4 +102,9 @@ it('suggests kubectl instead of ssh in Kubernetes', async () => {
   expect(await lastStep((node) => node, { to: '1.8.1' })).toEqual({
     text: expect.stringContaining('install the guard'),
   })
+})
+
+it('leaves out a node that has the new version', async () => {
+  const { nodes } = await planOf(withVersions('1.7.2', '1.7.12', '1.7.2'), { to: '1.7.12' })
+  expect(nodes.map(({ id }) => id)).toEqual(['N3', 'N1'])
 })

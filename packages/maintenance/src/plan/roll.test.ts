@@ -161,6 +161,18 @@ describe('a rolling restart', () => {
     expect({ stoppedBy, done: done.toSorted() }).toEqual({ stoppedBy: null, done: ['N1', 'N2', 'N3', 'N4'] })
   })
 
+  it('is complete with an accepted pause although a node that it did not restart is down', async () => {
+    const cluster = clusterOf({ version: '1.8.1' }, fiveNodes)
+    for (const id of [1, 2, 3, 4, 5]) cluster.versions.set(id, '1.8.1')
+    cluster.down.add('N5')
+    const { stoppedBy } = await roll(cluster, {
+      to: '1.8.1',
+      downtimeMs: 60_000,
+      done: ['N1', 'N2', 'N3', 'N4'],
+    })
+    expect({ stoppedBy, restarted: cluster.restarted }).toEqual({ stoppedBy: null, restarted: [] })
+  })
+
   it.each([
     ['first', 'N2', []],
     ['last', 'N1', ['N2', 'N3']],

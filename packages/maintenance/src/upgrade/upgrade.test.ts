@@ -1,9 +1,10 @@
-import { facts } from '@restate-preflight/core'
+import { facts, type FactValue } from '@restate-preflight/core'
 import { storedCalls } from '@restate-preflight/core/host'
 import type { NodeSettings } from '@restate-preflight/core/model'
 import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
-import { answerFor } from '../../test/answers.ts'
+import { answerFor, applyRule } from '../../test/answers.ts'
+import { changeNodes } from '../../test/changes.ts'
 import { beforeUpgrade, withVersions } from '../../test/upgrades.ts'
 import type { Question } from '../can-i/question.ts'
 import { isLeftFor } from './path.ts'
@@ -227,6 +228,11 @@ describe('the calls are counted', () => {
     expect(await scans(beforeUpgrade({ started: [calls(3)] }), 'upgrade', '1.8.1')).toBe(3)
   })
 
+  it('not on a version without virtual queues', async () => {
+    const old = withVersions('1.6.2').change(facts.adminApi, (api) => ({ ...api, version: '1.6.2' }))
+    expect(await scans(old, 'upgrade', '1.8.1')).toBe(0)
+  })
+
   it('neither for a patch release, nor for the guard without an old deployment', async () => {
     expect(await scans(beforeUpgrade(), 'upgrade', '1.7.13')).toBe(0)
     expect(await scans(beforeUpgrade(), 'stop', '1.8.1')).toBe(0)
@@ -263,4 +269,25 @@ it('names a node whose settings lack one that changes', () => {
     .set(facts.settings, {}, 'N2')
     .set(facts.settings, complete, 'N3')
   expect(notesOf(cluster, '1.8.1')).toContain('The settings of n2 (N2) could not be read')
+})
+
+it('bases the notes about a limit on the workers alone', () => {
+  const cluster = changeNodes(beforeUpgrade(), { 2: { roles: ['log-server'] } })
+  for (const node of ['N1', 'N2', 'N3'])
+    cluster.set(facts.settings, { 'worker.invoker.concurrent-invocations-limit': '50' }, node)
+  expect(notesOf(cluster, '1.8.1', { nodes: new Set([2]) })).toMatch(
+    /is 50 on n1 \(N1\) and n3 \(N3\)\. .* set it to 100 \(50 × 2 partitions per node\)/,
+  )
+})
+
+it('lets a node restart although its version is too old to judge an upgrade', () => {
+  expect(ask(withVersions(null), undefined, { step: 'restart' }).answer).toBe('yes')
+})
+
+it('only doubts a deployment with an old protocol until its calls are counted', () => {
+  const deployments = [{ id: 'dp_1', minProtocol: 1 }] as unknown as FactValue<typeof facts.deployments>
+  const question = { step: 'upgrade', nodes: new Set([1]), to: '1.8.1' } as const
+  const judge = (builder: ClusterBuilder) =>
+    applyRule('calls-unread', builder.set(facts.deployments, deployments), question)
+  expect([judge(withVersions('1.7.12'))?.answer, judge(beforeUpgrade())]).toEqual(['unknown', null])
 })
