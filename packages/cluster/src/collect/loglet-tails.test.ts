@@ -15,3 +15,7 @@ it('counts a log server with an unreadable row as unanswered', () => {
   const rows = [['7_2', 'N2', null, '123', 'false', null]]
   expect(toLogletTails({ rows, warnings: [] })).toEqual({ copies: [], unanswered: [2] })
 })
+
+it('does not count a warning without a node as a log server', () => {
+  expect(toLogletTails({ rows: [], warnings: [{ node: '', message: 'timed out' }] }).unanswered).toEqual([])
+})

@@ -30,3 +30,20 @@ it('asks again if a node dropped the query, as it does after it has hung', async
 it.each([[[]], [['connect throttled']]])('asks once otherwise: %j', async (messages) => {
   expect(await read(answer(...messages))).toMatchObject({ queries: 1 })
 })
+
+it.each([
+  ['has no such table', 'RP5099', true],
+  ['waits for a node that hangs, as the next one would', 'RP3001', false],
+])('decides whether to ask the next admin node if the first one %s', async (_, code, ok) => {
+  const admins = [{ ok: false, error: { code } }, answer()].map((reply) => ({
+    given: true,
+    replies: { ident: { ok: true, value: { roles: ['admin'] } } },
+    session: { query: async () => reply },
+  }))
+  const collection = {
+    contacts: new Map(admins.entries()),
+    call: { signal: new AbortController().signal },
+    tasks: { settled: async () => {} },
+  }
+  expect((await readSettings(collection as unknown as Collection))?.reply.ok).toBe(ok)
+})
