@@ -22,6 +22,13 @@ describe('the arguments of can-i', () => {
     expect(subjectOf(line.split(' '), {}, true)).toMatchObject({ about, names })
   })
 
+  it('are about deployments with --unused, although there are nodes to ask', () => {
+    expect(subjectOf(['remove', 'deployments'], { unused: true }, true)).toMatchObject({
+      about: 'deployment',
+      names: [],
+    })
+  })
+
   it('keep secrets out of the question', () => {
     const flags = { 'extra-header': ['X-Key=a=b', 'Authorization: Bearer c'], accept: ['public:A, public:B'] }
     expect(questionIn('register http://cart?key=1', flags)).toMatchObject({

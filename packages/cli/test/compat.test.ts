@@ -161,9 +161,23 @@ describe('a baseline', () => {
     ])
   })
 
+  it('leaves out findings that were transient', async () => {
+    const { baselineOf } = await import('../src/compat/baseline.ts')
+    const findings = ['transient', 'confirmed'].map((confirmation) => ({ check: confirmation, confirmation }))
+    const report = { run: {}, tool: {}, cluster: {}, findings } as unknown as Parameters<typeof baselineOf>[0]
+    expect(baselineOf(report).findings.map(({ check }) => check)).toEqual(['confirmed'])
+  })
+
   it.each([
     ['waivers: []', 'RP1226'],
     [JSON.stringify({ ...baseline, findings: [null] }), 'RP1226'],
+    ...[{ message: null }, { targets: [{ kind: 'node', id: 'N2' }, null] }].map((damage) => [
+      JSON.stringify({
+        ...baseline,
+        findings: [baseline.findings[0], { ...baseline.findings[0], ...damage }],
+      }),
+      'RP1226',
+    ]),
     [JSON.stringify({ ...baseline, schemaVersion: 2 }), 'RP1225'],
   ])('is refused if it is invalid or newer (%#)', async (text, code) => {
     const { parseBaseline } = await import('../src/compat/baseline.ts')

@@ -1,9 +1,14 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, describe, expect, it } from 'vitest'
-import { continuation, fill, refuseWithoutNode } from '../src/commands/plan/run-plan.ts'
+import { resolveSettings } from '@restate-preflight/config'
+import { facts, valueOf } from '@restate-preflight/core'
+import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { afterAll, describe, expect, it, vi } from 'vitest'
+import { continuation, fill, refuseWithoutNode, runPlan } from '../src/commands/plan/run-plan.ts'
 import { openState, removeState, saveState } from '../src/commands/plan/state-file.ts'
+import type { CommandRun } from '../src/running/command-run.ts'
+import { temporaryFolder } from './folder.ts'
 
 const node = { id: 'N2', name: 'n1', address: 'http://10.0.0.1:5122' }
 
@@ -22,6 +27,7 @@ describe('the command of a plan', () => {
 
   it('is refused if it would do the same for each node', () => {
     expect(() => refuseWithoutNode('systemctl restart restate')).toThrow(/must contain the node/)
+    expect(() => refuseWithoutNode('ssh {name} systemctl restart restate')).not.toThrow()
   })
 })
 
@@ -46,5 +52,57 @@ describe('the state file of a plan', () => {
     saveState(file, { ...plan, to: '1.8.1', done: [], begun: 'N2' })
     expect(openState(file, { ...plan, to: '1.8.1' }).begun).toBe('N2')
     expect(openState(file, plan)).toEqual({ ...plan, done: [] })
+  })
+})
+
+describe('a plan with a command', () => {
+  const runOn = async (builder: ClusterBuilder, done: readonly string[] = []) => {
+    await using folder = await temporaryFolder()
+    const stateFile = folder.file('plan.json')
+    const snapshot = builder.build()
+    const fingerprint = valueOf(snapshot, facts.nodesConfiguration)?.clusterFingerprint ?? null
+    if (done.length > 0) saveState(stateFile, { fingerprint, to: null, done })
+    const runStep = vi.fn(async () => 1)
+    const run = {
+      open: async () => ({
+        live: false,
+        collect: async () => snapshot,
+        [Symbol.asyncDispose]: async () => {},
+      }),
+      signal: new AbortController().signal,
+      progress: { done: () => {}, blocked: () => {} },
+      runStep,
+    } as unknown as CommandRun
+    const loaded = { config: {}, file: null, directory: folder.path, origin: 'none', source: null } as const
+    using _stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
+    const { report } = await runPlan(run, {
+      settings: resolveSettings({ flags: {}, env: {}, config: loaded }),
+      config: {},
+      checks: [],
+      tool: { name: 'restate-preflight', version: '0.0.0' },
+      to: undefined,
+      command: 'restart {id}',
+      waitMs: 0,
+      downtimeMs: 120_000,
+      accepted: [],
+      stateFile,
+    })
+    return { exitCode: report.exitCode, restarts: runStep.mock.calls.length, hasState: existsSync(stateFile) }
+  }
+
+  it('restarts no node if the last one would not start again', async () => {
+    const builder = clusterBuilder({ nodes: 5 }).change(facts.nodesConfiguration, (value) => ({
+      ...value,
+      nodes: value.nodes.map((one) => (one.id === 1 ? { ...one, storageState: 'disabled' as const } : one)),
+    }))
+    expect(await runOn(builder)).toEqual({ exitCode: 5, restarts: 0, hasState: false })
+  })
+
+  it('removes its state when all nodes are done, so that the next plan starts again', async () => {
+    expect(await runOn(clusterBuilder(), ['N1', 'N2', 'N3'])).toEqual({
+      exitCode: 0,
+      restarts: 0,
+      hasState: false,
+    })
   })
 })

@@ -60,6 +60,16 @@ it('does not accept an outage that a finding causes', () => {
   expect(fieldsOf(hung, report({}))).not.toHaveProperty('severity')
 })
 
+it('does not accept the severity of an informational finding, which a waiver cannot have', () => {
+  expect(fieldsOf({ ...findings[0], severity: 'info' } as Finding, report({}))).not.toHaveProperty('severity')
+})
+
+it('warns that the outage that a finding causes still counts, unless its severity is accepted', () => {
+  const hung = { ...findings[0], severity: 'critical', note: 'critical because of …' } as Finding
+  expect(notesOn(hung, undefined)).toEqual([expect.stringContaining('add it with --severity critical')])
+  expect(notesOn(hung, 'critical')).toEqual([])
+})
+
 it('warns that the waiver of a text without a key also covers other texts', () => {
   const text = { ...finding('f-4', 'acme/up:reported:cluster=cluster'), message: 'reported', key: null }
   expect(notesOn(text, 'high')).toEqual([expect.stringContaining('The finding of acme/up has no key')])
@@ -125,6 +135,11 @@ describe('the list of waivers', () => {
       'later unused',
       'unknown not-judged',
     ])
+  })
+
+  it('shows a waiver as expired that the report had no use for', () => {
+    const waivers = { file: 'waivers.yaml', entries: [reported('past', 'unused')] }
+    expect(states(report({ waivers }))[0]).toBe('past expired')
   })
 
   it('shows the state of each', () => {

@@ -1,4 +1,4 @@
-/** Runs `check` and `gate` in this process, as a user would type them in an empty folder. */
+/** Runs commands in this process, as a user would type them in an empty folder. */
 import { once } from 'node:events'
 import { copyFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import type { AddressInfo, Server, Socket } from 'node:net'
@@ -10,8 +10,11 @@ import {
   type SimulationOptions,
 } from '@restate-preflight/testkit/simulation'
 import { onTestFinished, vi } from 'vitest'
+import CanI from '../../src/commands/can-i/can-i.ts'
 import Check from '../../src/commands/check.ts'
 import Gate from '../../src/commands/gate/gate.ts'
+import PlanRollingRestart from '../../src/commands/plan/plan-rolling-restart.ts'
+import WaiverRemove from '../../src/commands/waivers/waiver-remove.ts'
 import { describeError, exitCodeFor } from '../../src/running/errors.ts'
 import { temporaryFolder } from '../folder.ts'
 
@@ -50,6 +53,16 @@ export const enterWorkspace = async (): Promise<() => Promise<void>> => {
   }
 }
 
+const commands = new Map<
+  string | undefined,
+  new (words: string[], config: Config) => { run(): Promise<unknown> }
+>([
+  ['gate', Gate],
+  ['can-i', CanI],
+  ['plan:rolling-restart', PlanRollingRestart],
+  ['waiver:remove', WaiverRemove],
+])
+
 /** Double quotes keep words together. `onStderr` is called for each write. */
 export const run = async (line: string, onStderr?: () => void): Promise<Outcome> => {
   const [name, ...words] = Array.from(line.matchAll(/"([^"]*)"|\S+/g), ([word, quoted]) => quoted ?? word)
@@ -69,7 +82,7 @@ export const run = async (line: string, onStderr?: () => void): Promise<Outcome>
   using _stderr = capture('stderr')
   process.exitCode = undefined
   try {
-    await new (name === 'gate' ? Gate : Check)(words, config).run()
+    await new (commands.get(name) ?? Check)(words, config).run()
   } catch (error) {
     written.stderr += describeError(error, [], { isTerminal: false, width: 100, color: false })
     process.exitCode ||= exitCodeFor(error)

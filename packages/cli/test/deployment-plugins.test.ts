@@ -1,0 +1,33 @@
+import { resolveSettings } from '@restate-preflight/config'
+import { type Config, defineCheck, definePlugin, facts } from '@restate-preflight/core'
+import { expect, it } from 'vitest'
+import { customChecksOf } from '../src/commands/can-i/custom-checks.ts'
+
+const prepareWith = (config: Config, isRemoval: boolean) => {
+  const loaded = { config, file: null, directory: import.meta.dirname, origin: 'none', source: null } as const
+  return customChecksOf(loaded, resolveSettings({ flags: {}, env: {}, config: loaded }), isRemoval)
+}
+
+it('asks only the custom checks about a deployment', async () => {
+  const check = defineCheck({
+    id: 'acme/no-freeze',
+    should: 'there is no freeze',
+    facts: { step: facts.step },
+    run: () => undefined,
+  })
+  const prepared = await prepareWith({ plugins: [definePlugin('acme', [check])] }, false)
+  expect(prepared?.checks.map((planned) => planned.check.id)).toEqual(['acme/no-freeze'])
+})
+
+const plugins = ['./not-installed.mjs']
+
+it('removes a deployment without a plugin that cannot be loaded', async () => {
+  expect(await prepareWith({ plugins }, true)).toMatchObject({ checks: [] })
+})
+
+it.each<[string, Config, boolean]>([
+  ['to register a deployment', { plugins }, false],
+  ['to remove one if custom checks are enforced', { plugins, enforceCustomChecks: 'all' }, true],
+])('needs that plugin %s', async (_, config, isRemoval) => {
+  await expect(prepareWith(config, isRemoval)).rejects.toMatchObject({ code: 'RP1101' })
+})
