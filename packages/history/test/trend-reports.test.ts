@@ -152,6 +152,12 @@ describe('reports about recorded numbers', () => {
     ])
   })
 
+  it('forecast nothing from numbers that no run of the last day has recorded', async () => {
+    const shop = await recorded()
+    const later = { ...shop, lastRunAt: shop.lastRunAt + 2 * dayMinutes * 60_000 }
+    expect((await forecastReport(history, later, null)).forecasts).toEqual([])
+  })
+
   it('name the logs that grow, for checks', async () => {
     const read = historyReader()
     const { growingLogs } = await read(history, await recorded(), {

@@ -13,6 +13,7 @@ import { onTestFinished, vi } from 'vitest'
 import CanI from '../../src/commands/can-i/can-i.ts'
 import Check from '../../src/commands/check.ts'
 import Gate from '../../src/commands/gate/gate.ts'
+import MetadataGet from '../../src/commands/metadata/metadata-get.ts'
 import PlanRollingRestart from '../../src/commands/plan/plan-rolling-restart.ts'
 import WaiverRemove from '../../src/commands/waivers/waiver-remove.ts'
 import { describeError, exitCodeFor } from '../../src/running/errors.ts'
@@ -59,6 +60,7 @@ const commands = new Map<
 >([
   ['gate', Gate],
   ['can-i', CanI],
+  ['metadata:get', MetadataGet],
   ['plan:rolling-restart', PlanRollingRestart],
   ['waiver:remove', WaiverRemove],
 ])

@@ -154,3 +154,16 @@ it('quotes the finding of today, and refuses it only if its magnitude grows', ()
   expect(judge(exposed(false), cart()).notes).toContain('acme/exposed already reports: Cart exposes add.')
   expect(judge(exposed(true), cart()).answer).toBe('no')
 })
+
+it('shows the details and the impact of a new finding', () => {
+  const check = defineCheck({
+    id: 'acme/one-service',
+    should: 'there is one service',
+    facts: { services: facts.services },
+    messages: { more: { summary: 'There are more', details: 'Mail is new.', impact: 'The bill grows.' } },
+    run({ facts: { services }, report }) {
+      if (services.length > 1) report('more', {})
+    },
+  })
+  expect(judge(check, mail).blockers).toMatchObject([{ details: ['Mail is new.', 'The bill grows.'] }])
+})

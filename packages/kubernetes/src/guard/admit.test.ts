@@ -147,3 +147,15 @@ it('lets other operations on a pod pass without a read', async () => {
   const { ask, requests } = start({ restate: degraded })
   expect([await ask({ ...deletion(), operation: 'UPDATE' }), requests]).toEqual([allowed, []])
 })
+
+it('counts decisions by their result', async () => {
+  metrics.decisions.reset()
+  await start().ask()
+  await start({ restate: degraded }).ask()
+  expect((await metrics.decisions.get()).values).toEqual(
+    ['allowed', 'denied'].map((decision) => ({
+      value: 1,
+      labels: { operation: 'deletion', decision, rule: 'can-i' },
+    })),
+  )
+})

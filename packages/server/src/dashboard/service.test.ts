@@ -181,3 +181,13 @@ it('shows the age and the place of calls that hang', async () => {
     /8 calls .*charge.* 16 min ago/,
   )
 })
+
+it.each([
+  ['only some points have calls', [0, 45], false],
+  ['no point has calls', [0, 0], true],
+])('decides whether there is nothing to plot if %s', async (_, calls, isEmpty) => {
+  const { service: page } = pagesOf(
+    await reportWith({ series: { calls, failed: [0, 0], medianMs: [null, null] } }),
+  )
+  expect(page?.includes('The history is not available.')).toBe(isEmpty)
+})

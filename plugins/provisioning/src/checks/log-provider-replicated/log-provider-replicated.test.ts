@@ -40,6 +40,11 @@ checkTester(logProviderReplicated, {
       ],
     },
     {
+      name: 'two such partitions, so that a waiver for one does not cover them',
+      snapshot: withLocalLogs(clusterBuilder(), { moved: [1, 2] }),
+      findings: [{ message: 'data-split', targets: ['cluster'], magnitude: 2 }],
+    },
+    {
       name: 'the local provider on three nodes',
       snapshot: withProvider({ kind: 'local' }),
       findings: [{ message: 'not-replicated', targets: ['cluster'], data: { nodes: 3, provider: 'local' } }],
