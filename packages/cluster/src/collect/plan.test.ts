@@ -20,3 +20,10 @@ it('reads the partition table among the stored values, also without the epochs',
     epochs: false,
   })
 })
+
+it('falls back to the partition table and the logs in the cache of each node', () => {
+  expect(planFor(new Set([facts.partitionTable.id, facts.logs.id])).ofNodes).toMatchObject({
+    cachedPartitionTable: 'instead',
+    cachedLogs: 'instead',
+  })
+})

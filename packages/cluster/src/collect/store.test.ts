@@ -174,3 +174,10 @@ it.each([
     expect(await isNeededInsteadOfStore('cachedLogs', node, collection)).toBe(isNeeded)
   },
 )
+
+it('needs the cache of a node if the store refuses the logs', async () => {
+  const node = contact({ ident: ident(1) })
+  const collection = collect([node])
+  Object.assign(collection.store, { logs: { via: node.proxy, reply: refusal } })
+  expect(await isNeededInsteadOfStore('cachedLogs', node, collection)).toBe(true)
+})

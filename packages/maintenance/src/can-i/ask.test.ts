@@ -287,3 +287,21 @@ it('gives the previous answer, and not that of an incomplete read, if the wait i
   })
   expect(answer).toBe('no')
 })
+
+it.each([
+  [0, 'not-now'],
+  [60_000, 'yes'],
+])(
+  'answers at once for a recorded outage with an accepted pause and a wait of %i ms: %s',
+  async (waitMs, expected) => {
+    const { answer } = await askCluster({
+      source: { live: false, collect: async () => clusterBuilder().refusing('N1', 503).build() },
+      checks: [],
+      questionFor: () => ({ step: 'restart', nodes: new Set([2]), downtimeMs: 120_000 }),
+      waitMs,
+      signal: new AbortController().signal,
+      clock: testClock().clock,
+    })
+    expect(answer).toBe(expected)
+  },
+)
