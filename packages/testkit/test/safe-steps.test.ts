@@ -50,7 +50,7 @@ it.each([
   const ahead = seeReplicas(clusterBuilder({ partitions: 1 }), 3, (id) =>
     id === 1 ? { archivedLsn: '9000' } : null,
   )
-  expect(listCommands(ahead, [step])).toEqual(['restate-preflight explain health/snapshots-taken'])
+  expect(listCommands(ahead, [step])).toEqual(['restate-preflight explain recover'])
 })
 
 it.each([
