@@ -24,6 +24,11 @@ it('waits for all given addresses, because each can name further nodes', () => {
   expect(isDiscovered(collect([ended, { given: false, replies: {} }]))).toBe(true)
 })
 
+it('waits for no further nodes if only one address is read', () => {
+  const collection = collect([{ given: true, replies: {} }])
+  expect(isDiscovered({ ...collection, context: { ...collection.context, singleAddress: true } })).toBe(true)
+})
+
 it('does not contact a node at a relative path of a Unix socket', async () => {
   const session = vi.fn()
   const nodes = [{ id: 1, address: 'unix:restate-data/fabric.sock', roles: [] }]
