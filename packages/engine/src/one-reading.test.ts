@@ -41,11 +41,12 @@ describe('the state of the cluster and can-i agree on two of three log servers',
 })
 
 it.each([
-  ['ready', 'unknown'],
-  ['failsafe', 'down'],
-] as const)('takes an isolated log server that is %s for %s', (logServerStatus, readiness) => {
+  ['ready', 'isolated', 'unknown'],
+  ['failsafe', 'isolated', 'down'],
+  ['ready', undefined, 'unknown'],
+] as const)('takes a log server that is %s in the state %s for %s', (logServerStatus, state, readiness) => {
   const ident = factOf(withIdents({ logServerStatus }), facts.ident, 'N2')
-  expect(logServerReadiness(ident, 'isolated')).toBe(readiness)
+  expect(logServerReadiness(ident, state)).toBe(readiness)
 })
 
 const withIdents = (change: Partial<Ident>): Snapshot =>

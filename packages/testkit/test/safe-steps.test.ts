@@ -2,7 +2,7 @@ import { type ActionDraft, facts, preflight, restatectl } from '@restate-preflig
 import { findDownNodes, keepSafeSteps, toAction } from '@restate-preflight/core/host'
 import { expect, it } from 'vitest'
 import { clusterBuilder, type ClusterBuilder, seeingDead } from '../src/index.ts'
-import { changeNodes, seeReplicas } from './what-if-clusters.ts'
+import { changeNodes, seeReplicas, setChain } from './what-if-clusters.ts'
 
 const write = (...args: readonly string[]): ActionDraft => ({ text: 'Run:', command: restatectl(...args) })
 const setState = (nodes: string, state: string) =>
@@ -73,3 +73,11 @@ it('does not let another write pass with the one that lets a node start', () => 
   }
   expect(listCommands(builder, [both])).toEqual([askToRemove('N3')])
 })
+
+it.each([facts.nodesConfiguration, facts.partitionTable])(
+  'keeps the steps for a cluster with a local log if $id cannot be read',
+  (fact) => {
+    const builder = setChain(clusterBuilder(), 0, { kind: 'local', params: '0' }).lose(fact)
+    expect(listCommands(builder, [write('snapshots', 'create')])).toEqual(['restatectl snapshots create'])
+  },
+)

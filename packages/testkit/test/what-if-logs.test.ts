@@ -192,4 +192,11 @@ describe('the next segment', () => {
     const next = nextIn(withTail(6, { replication: { region: 2, zone: 3 }, places, nodeset, sequencer: 1 }))
     expect(next.quorumOf({ has: (id) => !down.includes(id) }).reached).toBe(reached)
   })
+
+  it('does not count on a zone whose only selected log server is down', () => {
+    // Restate keeps N1 and N2, and can add N4 instead of N3.
+    const places = ['eu.a', 'eu.b', 'eu.a', 'eu.b', 'us.a', 'us.a']
+    const tail = { replication: { region: 2, zone: 3 }, places, nodeset: [1, 2, 5], sequencer: 2 }
+    expect(nextIn(withTail(6, tail)).quorumOf({ has: (id) => id !== 1 }, 2).reached).toBe(false)
+  })
 })
