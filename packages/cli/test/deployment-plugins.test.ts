@@ -3,8 +3,11 @@ import { type Config, defineCheck, definePlugin, facts } from '@restate-prefligh
 import { expect, it } from 'vitest'
 import { customChecksOf } from '../src/commands/can-i/custom-checks.ts'
 
+const loadedFrom = (config: Config) =>
+  ({ config, file: null, directory: import.meta.dirname, origin: 'none', source: null }) as const
+
 const prepareWith = (config: Config, isRemoval: boolean) => {
-  const loaded = { config, file: null, directory: import.meta.dirname, origin: 'none', source: null } as const
+  const loaded = loadedFrom(config)
   return customChecksOf(loaded, resolveSettings({ flags: {}, env: {}, config: loaded }), isRemoval)
 }
 
@@ -30,4 +33,15 @@ it.each<[string, Config, boolean]>([
   ['to remove one if custom checks are enforced', { plugins, enforceCustomChecks: 'all' }, true],
 ])('needs that plugin %s', async (_, config, isRemoval) => {
   await expect(prepareWith(config, isRemoval)).rejects.toMatchObject({ code: 'RP1101' })
+})
+
+it('does not take an unexpected error for a plugin that is not installed', async () => {
+  const loaded = loadedFrom({ plugins: [definePlugin('acme', [])] })
+  const settings = resolveSettings({ flags: {}, env: {}, config: loaded })
+  const config = {
+    get checks(): never {
+      throw new TypeError('unexpected')
+    },
+  }
+  await expect(customChecksOf({ ...loaded, config }, settings, true)).rejects.toThrow(TypeError)
 })

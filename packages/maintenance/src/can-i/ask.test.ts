@@ -1,4 +1,4 @@
-import { facts } from '@restate-preflight/core'
+import { defineCheck, facts } from '@restate-preflight/core'
 import { type CollectRequest, systemClock } from '@restate-preflight/engine'
 import { testClock } from '@restate-preflight/engine/test/runs'
 import { clusterBuilder } from '@restate-preflight/testkit'
@@ -305,3 +305,57 @@ it.each([
     expect(answer).toBe(expected)
   },
 )
+
+it.each(['is cancelled', 'runs out of time'])(
+  'gives the previous answer if the wait %s while a finding is checked again',
+  async (end) => {
+    vi.useFakeTimers()
+    onTestFinished(() => void vi.useRealTimers())
+    const cancel = new AbortController()
+    let reads = 0
+    const check = defineCheck({
+      id: 'test/guard',
+      should: 'nodes accept the metadata',
+      facts: { register: facts.nodesConfiguration },
+      settleMs: 1_000,
+      messages: { refused: { summary: 'No node accepts a value', keepNodesRunning: true } },
+      run: ({ report }) => (reads > 1 ? report('refused', {}) : undefined),
+    })
+    const asked = askCluster({
+      source: {
+        live: true,
+        collect: async ({ signal }) => {
+          if (++reads > 2) await new Promise((resolve) => signal.addEventListener('abort', resolve))
+          return clusterBuilder().down('N3').build()
+        },
+      },
+      checks: [{ check, required: true, options: {} }],
+      questionFor: () => ({ step: 'stop', nodes: new Set([2]) }),
+      waitMs: 60_000,
+      signal: cancel.signal,
+      clock: testClock().clock,
+      onWait: () => (end === 'is cancelled' ? cancel.abort() : undefined),
+    })
+    await vi.runAllTimersAsync()
+    expect(await asked).toMatchObject({ answer: 'no', because: expect.stringContaining('lose its quorum') })
+  },
+)
+
+it('keeps asking about the nodes that it has found first, also after a second read', async () => {
+  const late = clusterBuilder().change(
+    facts.clusterState,
+    (view) => ({ ...view, refreshedAgoMs: 2_000 }),
+    'N1',
+  )
+  const snapshots = [late.build(), clusterBuilder().down('N3').build()]
+  const found = [2]
+  const { answer, situation } = await askCluster({
+    source: { live: true, collect: async () => snapshots.shift() ?? clusterBuilder().down('N3').build() },
+    checks: [],
+    questionFor: () => ({ step: 'stop', nodes: new Set([found.shift() ?? 3]) }),
+    waitMs: 20_000,
+    signal: new AbortController().signal,
+    clock: testClock().clock,
+  })
+  expect([answer, [...situation.question.nodes]]).toEqual(['no', [2]])
+})

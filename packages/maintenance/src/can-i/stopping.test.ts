@@ -9,6 +9,7 @@ import { describe, expect, it } from 'vitest'
 import { answerFor } from '../../test/answers.ts'
 import type { Step } from './can-i-report.ts'
 import type { Judged } from './question.ts'
+import { largestWithinReach } from './reach.ts'
 
 const ask = (builder: ClusterBuilder, step: Step, nodes: readonly number[]): Judged =>
   answerFor(builder, { step, nodes: new Set(nodes) })
@@ -260,6 +261,12 @@ describe('can-i stop', () => {
         answer: 'yes',
         pause: { stops: [{ examples: ['1'] }] },
       })
+    })
+
+    it('leaves its node out of the largest sets if other nodes need a repository', () => {
+      const { situation } = answerFor(oneCopy('s3:#1'), { step: 'stop', nodes: new Set(), withLargest: true })
+      const largest = 'parts' in situation ? largestWithinReach(situation.parts) : null
+      expect(largest?.sets).toEqual([['N1'], ['N3']])
     })
   })
 

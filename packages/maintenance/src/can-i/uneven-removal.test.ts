@@ -6,6 +6,7 @@ import { answerFor, applyRule } from '../../test/answers.ts'
 import { changeNodes, freezeElection, replicate, setChains, storedOn } from '../../test/changes.ts'
 import { fiveNodes } from '../../test/five-nodes.ts'
 import type { Judged, Question } from './question.ts'
+import { finishSteps } from './rules.ts'
 
 const remove = (...nodes: readonly number[]): Question => ({ step: 'remove', nodes: new Set(nodes) })
 const listCommands = (judged: Judged | null) => judged?.nextSteps.map(({ command }) => command)
@@ -35,6 +36,17 @@ it.each([
   })
 })
 
+it.each([
+  ['is sealed permanently', [{ kind: 'sealed', permanent: true, params: null }]],
+  ['has no segment', []],
+] as const)('needs no log servers for a log that %s', (_, chain) => {
+  const builder = setChains(four(), (log) => (log === 0 ? chain : [storedOn(1, 2, 3)]))
+  expect(answerFor(replicate(builder, { node: 3 }).down('N3'), remove(4))).toMatchObject({
+    answer: 'no',
+    because: 'log 1 would have too few log servers (2 left, 3 needed)',
+  })
+})
+
 describe('the steps', () => {
   it('begin with snapshots for a node with records only, while the leaders have not looked into their repository', () => {
     expect(listCommands(answerFor(setDestination(four(), 's3://a/b'), remove(4)))).toEqual([
@@ -61,6 +73,17 @@ describe('the steps', () => {
     expect(listCommands(applyRule('node-still-used', builder, remove(4, 5)))).toContain(
       'restatectl nodes set-storage-state --nodes N4,N5 --storage-state read-only --force',
     )
+  })
+
+  it('do not force the storage state while a node has just started', () => {
+    const builder = changeNodes(clusterBuilder({ nodes: 5 }), { 5: { roles: ['worker'] } })
+    builder.change(facts.ident, (ident) => ({ ...ident, ageSeconds: 2 }), 'N1')
+    const { situation } = answerFor(builder, remove(4, 5))
+    const judged = applyRule('node-still-used', builder, remove(4, 5)) ?? expect.unreachable()
+    const commands = finishSteps(judged, situation).map(({ command }) => command)
+    expect(commands.filter((command) => command?.includes('set-'))).toEqual([
+      'restatectl nodes set-worker-state --nodes N4,N5 --worker-state draining',
+    ])
   })
 
   it('name the last pod if two others leave', () => {

@@ -108,3 +108,18 @@ it('leaves out a node that has the new version', async () => {
   const { nodes } = await planOf(withVersions('1.7.2', '1.7.12', '1.7.2'), { to: '1.7.12' })
   expect(nodes.map(({ id }) => id)).toEqual(['N3', 'N1'])
 })
+
+it.each(['N1', 'N2', 'N3'])('refuses to begin if a custom check forbids a restart of %s', async (node) => {
+  const check = defineCheck({
+    id: 'acme/not-reserved',
+    should: 'reserved nodes keep running',
+    facts: { step: facts.step },
+    messages: { reserved: { summary: 'The node is reserved' } },
+    run: ({ facts: { step }, report }) =>
+      step.nodes.some(({ id }) => id === node) ? report('reserved', {}) : undefined,
+  })
+  expect(await planOf(clusterBuilder(), { checks: [{ check, required: true, options: {} }] })).toMatchObject({
+    exitCode: 5,
+    stoppedBy: expect.stringContaining('The node is reserved'),
+  })
+})
