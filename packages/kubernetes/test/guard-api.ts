@@ -10,6 +10,8 @@ export interface GuardApi {
   readonly api: KubernetesApi
   /** All requests so far, for example `get pods`. */
   readonly requests: string[]
+  /** The requests that have changed a pod. */
+  readonly patches: ApiRequest[]
   /** Requests that fail with HTTP 500. */
   readonly failing: Set<string>
   /** The paths in the configuration of the webhook. */
@@ -23,6 +25,7 @@ export const guardApi = (
   owner: V1StatefulSet | null = statefulSet(),
 ): GuardApi => {
   const requests: string[] = []
+  const patches: ApiRequest[] = []
   const failing = new Set<string>()
   const paths = new Set(['/validate/secret'])
   let stored: V1ConfigMap = {
@@ -34,7 +37,9 @@ export const guardApi = (
       webhooks: [...paths].map((path) => ({ clientConfig: { service: { path } } })),
     }),
     'get pods': (request) =>
-      pods.find(({ metadata }) => metadata?.name === request.name) ?? refuse(request, 404),
+      pods.find(({ metadata }) => metadata?.name === request.name && request.namespace === 'shop') ??
+      refuse(request, 404),
+    'patch pods': (request) => void patches.push(request),
     'list pods': () => ({ items: pods }),
     'get statefulsets': (request) => owner ?? refuse(request, 404),
     'list poddisruptionbudgets': () => ({ items: [] }),
@@ -53,6 +58,7 @@ export const guardApi = (
   return {
     api: { request } as KubernetesApi,
     requests,
+    patches,
     failing,
     paths,
     state: () => parseState(stored.data?.['state.json'] ?? '', 'restate-guard'),

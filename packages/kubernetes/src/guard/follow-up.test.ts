@@ -15,10 +15,13 @@ const waitingRollout = () => {
 }
 
 it('annotates a waiting pod once, although both replicas see that it can stop', async () => {
-  const { replica, requests, state } = waitingRollout()
+  const { replica, patches, state } = waitingRollout()
   const results = await Promise.all([replica(), replica()])
   expect(results.flatMap(({ retried }) => retried)).toEqual(['restate-0'])
-  expect(requests.filter((kind) => kind === 'patch pods')).toHaveLength(1)
+  const annotations = { 'restate-preflight/retry-at': expect.any(String) }
+  expect(patches).toMatchObject([
+    { namespace: 'shop', name: 'restate-0', body: { metadata: { annotations } } },
+  ])
   expect(state().waiting).toEqual([])
 })
 
