@@ -17,3 +17,23 @@ it('a run has no grade if a check of the deployment makes it inconclusive', asyn
     grade: { letter: null, wouldBe: { letter: 'A' } },
   })
 })
+
+it('replaces what a saved report says about the checks that are asked again', async () => {
+  const checkWith = (id: string, isFrozen: boolean) =>
+    defineCheck({
+      id,
+      should: 'there is no freeze',
+      facts: { step: facts.step },
+      messages: { frozen: { summary: 'Changes are frozen' } },
+      run: ({ report }) => (isFrozen ? report('frozen', {}) : undefined),
+    })
+  const plan = (isFrozen: boolean) =>
+    ['acme/a', 'acme/b'].map((id) => ({ check: checkWith(id, isFrozen), required: true, options: {} }))
+  const { report } = await run(sourceOf(clusterBuilder()).source, [alive])
+  const { checks, findings } = withDeploymentChecks(
+    withDeploymentChecks(report, plan(true), 0),
+    plan(false),
+    0,
+  )
+  expect([checks.map(({ id }) => id), findings]).toEqual([['acme/a', 'acme/b', 'test/alive'], []])
+})

@@ -60,8 +60,28 @@ describe('the root of a finding', () => {
     ['its cause was transient', [about('b')], [entry('b', [], { confirmation: 'transient' })]],
     ['its cause is an info', [about('b')], [entry('b', [], { severity: 'info' })]],
     ['its cause follows from it', [about('b')], [entry('b', [about('a')])]],
+    ['one of its causes follows from it', [about('b'), about('c')], [entry('b', [about('a')]), entry('c')]],
     ['it is its own cause', [about('a')], []],
   ])('is undefined if %s', (_, follows, others) => {
     expect(rootOf(entry('a', follows), others)).toBeUndefined()
+  })
+})
+
+describe('a node that keeps the cluster from settling', () => {
+  const withDraft = (own: Entry, draft: Partial<Entry['draft']>): Entry => ({
+    ...own,
+    draft: { ...own.draft, ...draft },
+  })
+  const loop = withDraft(entry('loop'), { texts: { summary: 'm', unsettles: true } })
+
+  it.each([
+    ['explains a finding about it', entry('a'), loop],
+    [
+      'does not explain one that is also about another node',
+      withDraft(entry('a'), { targets: [about('a').target, about('a', 'N2').target] }),
+      undefined,
+    ],
+  ])('%s', (_, wanted, root) => {
+    expect(rootOf(wanted, [loop])).toBe(root)
   })
 })

@@ -2,6 +2,7 @@ import { defineCheck, facts } from '@restate-preflight/core'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { alive, run, sourceOf } from '../../test/runs.ts'
+import { gateAgain } from './gate-again.ts'
 import { findRestartBan, guardsAmong } from './restart-ban.ts'
 
 const banning = (id: string, per: 'node' | 'cluster', transitional: boolean) =>
@@ -27,6 +28,18 @@ it.each([
   const { report } = await run(sourceOf(clusterBuilder()).source, checks, 'off')
   expect(report.cluster.impact.warning ?? null).toBe(warning)
 })
+
+it.each([
+  ['may pass', lagging, 0],
+  ['stays', damaged, 1],
+])(
+  'a saved report passes the gate for maintenance only if its ban may pass: it %s',
+  async (_, check, exitCode) => {
+    const { report } = await run(sourceOf(clusterBuilder()).source, [check], 'off')
+    const policy = { gate: 'maintenance', failOn: 'never', failOnUnknown: 'never' } as const
+    expect(gateAgain(report, policy, { nowMs: Date.parse(report.run.endedAt) }).gate.exitCode).toBe(exitCode)
+  },
+)
 
 it('does not list the nodes of a finding as damaged keys', async () => {
   const { report } = await run(sourceOf(clusterBuilder()).source, [lagging], 'off')
