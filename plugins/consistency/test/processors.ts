@@ -62,3 +62,7 @@ const follower = (partitionId: number): ReplicaView => ({
   targetTailLsn: null,
   brokenReason: null,
 })
+
+/** Partition 0 has an epoch, but no replica set yet. */
+export const unplaced = (): ClusterBuilder =>
+  epochOfPartition0(({ current }) => ({ current: { ...current, version: 0, replicaSet: [] } }))

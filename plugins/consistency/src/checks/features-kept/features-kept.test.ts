@@ -1,7 +1,10 @@
 import { facts } from '@restate-preflight/core'
+import { earlierSnapshotOf } from '@restate-preflight/core/host'
 import { clusterBuilder, testTime, unprovisionedBuilder } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
+import { expect, it } from 'vitest'
 import { after, registered } from '../../../test/compared.ts'
+import { findingsIn } from '../../../test/re-check.ts'
 import { featuresKept } from './features-kept.ts'
 
 const before16 = { 1: '1.6.2', 2: '1.6.2', 3: '1.6.2' }
@@ -83,3 +86,21 @@ checkTester(featuresKept, {
   ],
   skipped: [{ name: 'a cluster that is not provisioned', snapshot: unprovisionedBuilder() }],
 })
+
+it.each([
+  ['some', true],
+  ['all', false],
+] as const)(
+  'forbids restarts after %s nodes have started without the lost features: %s',
+  (started, isForbidden) => {
+    const metadata = earlierSnapshotOf(clusterBuilder().build()).metadata ?? expect.unreachable()
+    const sighting = metadata.featureSighting ?? expect.unreachable()
+    const featureSighting = { witnesses: { ...sighting.witnesses, started } }
+    const lost = after(clusterBuilder(), registered(clusterBuilder(), { features: [] }), {
+      metadata: { ...metadata, featureSighting },
+    })
+    expect(
+      findingsIn(featuresKept, lost.build()).map(({ texts }) => texts.keepNodesRunning === true),
+    ).toEqual([isForbidden])
+  },
+)

@@ -105,6 +105,11 @@ checkTester(gossipMatchesPolling, {
         },
       ],
     },
+    {
+      name: 'a difference in a cluster of two nodes',
+      snapshot: hears(2, 'dead', clusterBuilder({ nodes: 2 })),
+      findings: [{ message: 'reached-but-not-heard', severity: 'medium', targets: ['N1', 'N2'] }],
+    },
   ],
   unknown: [
     {
@@ -120,6 +125,11 @@ checkTester(gossipMatchesPolling, {
     {
       name: 'an admin with an old view',
       snapshot: three().change(facts.clusterState, (view) => ({ ...view, refreshedAgoMs: 60_000 }), 'N1'),
+      targets: ['N1'],
+    },
+    {
+      name: 'a view that was never refreshed',
+      snapshot: three().change(facts.clusterState, (view) => ({ ...view, refreshedAgoMs: null }), 'N1'),
       targets: ['N1'],
     },
   ],

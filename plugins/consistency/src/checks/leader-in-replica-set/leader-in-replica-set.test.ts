@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
-import { epochOfPartition0, seen, stale } from '../../../test/processors.ts'
+import { epochOfPartition0, seen, stale, unplaced } from '../../../test/processors.ts'
 import { leaderInReplicaSet } from './leader-in-replica-set.ts'
 
 const movedTo = (...replicaSet: readonly number[]) =>
@@ -22,6 +22,10 @@ checkTester(leaderInReplicaSet, {
       name: 'the other partitions if one was never placed',
       snapshot: clusterBuilder().set(facts.epoch, null, '1'),
     },
+    {
+      name: 'a broken replica outside of the replica set, whose mode means nothing',
+      snapshot: seen(0, 3, { effectiveMode: 'leader', brokenReason: 'ahead-of-log' }),
+    },
   ],
   finds: [
     {
@@ -38,5 +42,8 @@ checkTester(leaderInReplicaSet, {
     },
   ],
   unknown: [{ name: 'a partition without a fresh view', snapshot: stale(), targets: ['0'] }],
-  skipped: [{ name: 'a cluster that is not provisioned', snapshot: unprovisionedBuilder() }],
+  skipped: [
+    { name: 'a cluster that is not provisioned', snapshot: unprovisionedBuilder() },
+    { name: 'a partition with an empty placement', snapshot: unplaced(), targets: ['0'] },
+  ],
 })

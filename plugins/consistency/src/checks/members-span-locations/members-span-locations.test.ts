@@ -35,6 +35,15 @@ checkTester(membersSpanLocations, {
     { name: 'members in three zones', snapshot: spread({ zone: 2 }, ['eu.a', 'eu.b', 'eu.c']) },
     { name: 'data in one zone at least', snapshot: spread({ zone: 1, node: 2 }, ['eu.a', 'eu.a', 'eu.a']) },
     { name: 'members without a location', snapshot: spread({ zone: 2 }, ['', '', 'eu.a']) },
+    {
+      name: 'two of five members in one zone',
+      snapshot: spread({ zone: 2 }, ['eu.a', 'eu.a', 'eu.b', 'eu.b', 'eu.c']),
+    },
+    {
+      name: 'a majority of members without a location',
+      snapshot: withMembers([1, 2, 3], spread({ zone: 2 }, ['', '', 'eu.a', 'eu.b'])),
+    },
+    { name: 'two members in two zones', snapshot: spread({ zone: 2 }, ['eu.a', 'eu.b']) },
   ],
   finds: [
     {
@@ -99,6 +108,22 @@ checkTester(membersSpanLocations, {
           data: { scope: 'region', place: 'eu' },
         },
       ],
+    },
+    {
+      name: 'a zone with two of three members, if only the logs are spread',
+      snapshot: spread({ zone: 2 }, ['eu.a', 'eu.a', 'eu.b']).change(facts.partitionTable, (table) => ({
+        ...table,
+        replication: null,
+      })),
+      findings: [{ message: 'majority-in-one-place', targets: ['cluster', 'N1', 'N2'] }],
+    },
+    {
+      name: 'a zone with two of three members, if only the partitions are spread',
+      snapshot: spread({ zone: 2 }, ['eu.a', 'eu.a', 'eu.b']).change(facts.logs, (logs) => ({
+        ...logs,
+        defaultProvider: { kind: 'local' as const },
+      })),
+      findings: [{ message: 'majority-in-one-place', targets: ['cluster', 'N1', 'N2'] }],
     },
   ],
   unknown: [

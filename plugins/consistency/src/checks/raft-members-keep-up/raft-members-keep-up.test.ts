@@ -24,6 +24,21 @@ checkTester(raftMembersKeepUp, {
       snapshot: raft('N2', { applied: '99', firstIndex: '101' }),
     },
     { name: 'a member that is a little behind', snapshot: raft('N3', { applied: '90' }) },
+    {
+      name: 'the other members if one is being removed, and no longer follows',
+      snapshot: raft('N3', { applied: '50' }).change(facts.nodesConfiguration, (configuration) => ({
+        ...configuration,
+        nodes: configuration.nodes.map((node) =>
+          node.id === 3 ? { ...node, metadataServerState: 'standby' as const } : node,
+        ),
+      })),
+      options: { maxEntries: 10 },
+    },
+    {
+      name: 'a member that is behind by exactly the limit',
+      snapshot: raft('N3', { applied: '90' }),
+      options: { maxEntries: 10 },
+    },
   ],
   finds: [
     {

@@ -2,7 +2,7 @@ import { facts } from '@restate-preflight/core'
 import type { ReplicationProperty } from '@restate-preflight/core/model'
 import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
-import { epochOfPartition0 } from '../../../test/processors.ts'
+import { epochOfPartition0, unplaced } from '../../../test/processors.ts'
 import { replicaSetComplete } from './replica-set-complete.ts'
 
 const placed = (
@@ -96,6 +96,16 @@ checkTester(replicaSetComplete, {
         },
       ],
     },
+    {
+      name: 'replicas in one zone, although a node in another zone exists',
+      snapshot: placed([1, 2], { zone: 2 }, zoned('eu.a', 'eu.a', 'eu.b')),
+      findings: [{ message: 'too-few-replicas', targets: ['0'], data: { needs: '2 zones', has: '1 zone' } }],
+    },
+    {
+      name: 'two missing replicas',
+      snapshot: placed([1], { node: 3 }),
+      findings: [{ message: 'too-few-replicas', targets: ['0'], magnitude: 2 }],
+    },
   ],
   unknown: [
     {
@@ -104,5 +114,8 @@ checkTester(replicaSetComplete, {
       targets: ['0'],
     },
   ],
-  skipped: [{ name: 'a cluster that is not provisioned', snapshot: unprovisionedBuilder() }],
+  skipped: [
+    { name: 'a cluster that is not provisioned', snapshot: unprovisionedBuilder() },
+    { name: 'a partition with an empty placement', snapshot: unplaced(), targets: ['0'] },
+  ],
 })

@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import { clusterBuilder, seeingDead, unprovisionedBuilder } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
-import { epochOfPartition0, seen, stale } from '../../../test/processors.ts'
+import { epochOfPartition0, seen, stale, unplaced } from '../../../test/processors.ts'
 import { replicasRun } from './replicas-run.ts'
 
 /** The other nodes see N2 as dead, too. */
@@ -72,5 +72,8 @@ checkTester(replicasRun, {
     },
   ],
   unknown: [{ name: 'a partition without a fresh view', snapshot: stale(), targets: ['0'] }],
-  skipped: [{ name: 'a cluster that is not provisioned', snapshot: unprovisionedBuilder() }],
+  skipped: [
+    { name: 'a cluster that is not provisioned', snapshot: unprovisionedBuilder() },
+    { name: 'a partition with an empty placement', snapshot: unplaced(), targets: ['0'] },
+  ],
 })

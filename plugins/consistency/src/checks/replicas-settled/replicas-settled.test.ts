@@ -2,7 +2,7 @@ import { facts } from '@restate-preflight/core'
 import type { RegisteredNode } from '@restate-preflight/core/model'
 import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
-import { epochOfPartition0, seen, stale } from '../../../test/processors.ts'
+import { epochOfPartition0, seen, stale, unplaced } from '../../../test/processors.ts'
 import { replicasSettled } from './replicas-settled.ts'
 
 const workerOf = (id: number, workerState: RegisteredNode['workerState']) =>
@@ -45,5 +45,8 @@ checkTester(replicasSettled, {
     },
   ],
   unknown: [{ name: 'a cluster without a fresh view', snapshot: stale(), targets: ['0'] }],
-  skipped: [{ name: 'a cluster that is not provisioned', snapshot: unprovisionedBuilder() }],
+  skipped: [
+    { name: 'a cluster that is not provisioned', snapshot: unprovisionedBuilder() },
+    { name: 'a partition with an empty placement', snapshot: unplaced(), targets: ['0'] },
+  ],
 })

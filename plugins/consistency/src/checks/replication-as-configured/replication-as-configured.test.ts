@@ -24,6 +24,11 @@ checkTester(replicationAsConfigured, {
         defaultProvider: { kind: 'local' as const },
       })),
     },
+    { name: 'a partition that was never placed', snapshot: clusterBuilder().set(facts.epoch, null, '1') },
+    {
+      name: 'a partition with a replica on every node',
+      snapshot: epochOfPartition0(({ current }) => ({ current: { ...current, replication: null } })),
+    },
   ],
   finds: [
     {

@@ -92,5 +92,15 @@ checkTester(settingsKept, {
       snapshot: cluster('1.6.2'),
     },
     { name: 'without an earlier snapshot', snapshot: cluster('1.8.1') },
+    {
+      name: 'an earlier snapshot without settings',
+      previous: cluster('1.7.12').forget(facts.settings, 'N2'),
+      snapshot: cluster('1.8.1'),
+    },
+    {
+      name: 'a node whose earlier version is unknown',
+      previous: registered(clusterBuilder(), {}, { 2: null }),
+      snapshot: cluster('1.8.1'),
+    },
   ],
 })

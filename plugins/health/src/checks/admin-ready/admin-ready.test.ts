@@ -26,12 +26,19 @@ checkTester(adminReady, {
       snapshot: withIdent(withIdent(clusterBuilder({ nodes: 2 }), 'N1', starting), 'N2', starting)
         .lose(facts.clusterState, 'N1', 'RP4004')
         .lose(facts.clusterState, 'N2', 'RP4004'),
-      findings: [{ message: 'no-admin', targets: ['cluster'], data: { admins: ['N1', 'N2'] } }],
+      findings: [{ message: 'no-admin', targets: ['cluster'], data: { admins: ['N1', 'N2'] }, follows: [] }],
     },
     {
       name: 'a cluster whose only admin is down',
       snapshot: withRegistration(clusterBuilder({ nodes: 2 }), 2, { roles: ['worker'] }).down('N1'),
-      findings: [{ message: 'no-admin', targets: ['cluster'], data: { admins: ['N1'] } }],
+      findings: [
+        {
+          message: 'no-admin',
+          targets: ['cluster'],
+          data: { admins: ['N1'] },
+          follows: ['health/node-alive N1'],
+        },
+      ],
     },
     {
       name: 'a cluster without the admin role',
@@ -59,6 +66,11 @@ checkTester(adminReady, {
           },
         },
       ],
+    },
+    {
+      name: 'an admin that cannot join, with the metadata store as the cause',
+      snapshot: withIdent(clusterBuilder({ nodes: 1 }), 'N1', { ...starting, nodeId: null }),
+      findings: [{ message: 'no-admin', follows: ['health/metadata-quorum cluster'] }],
     },
   ],
   unknown: [

@@ -136,6 +136,16 @@ checkTester(callsAnswered, {
         },
       ],
     },
+    {
+      name: 'an ingress that refuses calls, although the configured URL does not answer',
+      snapshot: withConfigured({ error: errorRecord('RP2401') }).refusing('N2', 503),
+      findings: [{ message: 'refused', targets: ['cluster', 'N2'], data: { probes: 'all probes' } }],
+    },
+    {
+      name: 'a broken link, although the configured URL does not answer',
+      snapshot: withConfigured({ error: errorRecord('RP2401') }).unanswered('N2', [2, 5]),
+      findings: [{ message: 'link-broken', targets: ['cluster', 'N2', 'N3'] }],
+    },
   ],
   unknown: [
     {
@@ -146,6 +156,11 @@ checkTester(callsAnswered, {
     {
       name: 'a run that timed out',
       snapshot: cluster().lose(facts.probes, 'cluster', 'RP6001'),
+      targets: ['cluster'],
+    },
+    {
+      name: 'a run that was interrupted',
+      snapshot: cluster().lose(facts.probes, 'cluster', 'RP6002'),
       targets: ['cluster'],
     },
   ],

@@ -62,4 +62,11 @@ checkTester(clocksAgree, {
     { name: 'a single node', snapshot: clusterBuilder({ nodes: 1 }) },
     { name: 'a cluster that is not provisioned', snapshot: unprovisionedBuilder() },
   ],
+  unknown: [
+    ...(['RP6001', 'RP6002'] as const).map((code) => ({
+      name: `a second clock whose read was cut short by ${code}`,
+      snapshot: ahead([0, 0]).lose(facts.clock, 'N2', code),
+      targets: ['cluster'],
+    })),
+  ],
 })

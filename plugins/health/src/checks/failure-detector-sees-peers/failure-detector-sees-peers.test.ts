@@ -85,11 +85,21 @@ checkTester(failureDetectorSeesPeers, {
         { message: 'too-few-alive', targets: ['N2'], severity: 'medium', magnitude: 2, follows: [] },
       ],
     },
+    {
+      name: 'a node that misses its only peer',
+      snapshot: seeing(seeing(clusterBuilder({ nodes: 2 }), 'N1', alive(2, 0)), 'N2', alive(1, 1)),
+      findings: [{ message: 'too-few-alive', targets: ['N2'], severity: 'medium' }],
+    },
   ],
   unknown: [
     {
       name: 'a node that exports no metrics of its failure detector',
       snapshot: seeing(clusterBuilder(), 'N2', null),
+      targets: ['N2'],
+    },
+    {
+      name: 'a failure detector without a count of live nodes',
+      snapshot: seeing(clusterBuilder(), 'N2', { nodes: {}, lonely: false }),
       targets: ['N2'],
     },
   ],

@@ -6,14 +6,13 @@ import { withRegistration } from '../../../test/broken-clusters.ts'
 import { leadersSpread } from './leaders-spread.ts'
 
 /** N1 leads this number of 24 partitions, and N2 the others. Both have replicas of all. */
-const withLeaders = (count: number, leadershipPolicy: Json = null): ClusterBuilder => {
+const withLeaders = (count: number, leadershipPolicy: Json = null, replicaSet = [1, 2]): ClusterBuilder => {
   const builder = clusterBuilder({ partitions: 24 })
   for (let id = 0; id < 24; id++) {
     const leader = { nodeId: { id: id < count ? 1 : 2, generation: 1 }, partitionId: id }
     builder.change(
       facts.epoch,
-      (epoch) =>
-        epoch && { ...epoch, leader, leadershipPolicy, current: { ...epoch.current, replicaSet: [1, 2] } },
+      (epoch) => epoch && { ...epoch, leader, leadershipPolicy, current: { ...epoch.current, replicaSet } },
       String(id),
     )
   }
@@ -27,6 +26,11 @@ checkTester(leadersSpread, {
     {
       name: 'leaders that were pinned to one node',
       snapshot: withLeaders(24, { affinity: { Node: 1 } }),
+    },
+    { name: 'leaders without another replica to move to', snapshot: withLeaders(24, null, [1]) },
+    {
+      name: 'leaders on one of two workers that are left',
+      snapshot: withRegistration(withLeaders(22), 3, { workerState: 'draining' }),
     },
   ],
   finds: [

@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
-import { withRegistration, withStranger } from '../../../test/broken-clusters.ts'
+import { replicatedOver, withRegistration, withStranger, withTail } from '../../../test/broken-clusters.ts'
 import { logStorageIntact } from './log-storage-intact.ts'
 
 const lost = { storageState: 'data-loss' } as const
@@ -76,6 +76,15 @@ checkTester(logStorageIntact, {
           },
         },
       ],
+    },
+    {
+      name: 'only the logs that have a segment on the log server',
+      snapshot: withRegistration(
+        withTail(clusterBuilder({ partitions: 2 }), 0, replicatedOver([1, 2], { node: 2 })),
+        3,
+        lost,
+      ),
+      findings: [{ message: 'data-loss', targets: ['N3'], magnitude: 1, data: { logs: ['1'] } }],
     },
   ],
   unknown: [

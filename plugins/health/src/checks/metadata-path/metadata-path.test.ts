@@ -1,7 +1,7 @@
 import { facts, type ErrorRecord } from '@restate-preflight/core'
-import { clusterBuilder, withExternalMetadata } from '@restate-preflight/testkit'
+import { addressOf, clusterBuilder, withExternalMetadata } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
-import { withoutReads, withStranger } from '../../../test/broken-clusters.ts'
+import { seenDead, withoutReads, withStranger } from '../../../test/broken-clusters.ts'
 import { metadataPath } from './metadata-path.ts'
 
 /** As Restate 1.7 reports it through a proxy that cannot reach the leader. */
@@ -46,6 +46,7 @@ checkTester(metadataPath, {
           targets: ['N2'],
           severity: 'medium',
           data: { peer: 'the members of the metadata store' },
+          follows: [],
         },
       ],
     },
@@ -53,7 +54,7 @@ checkTester(metadataPath, {
       name: 'a cluster whose metadata cannot be read through any node',
       snapshot: withoutReads(clusterBuilder(), ['N1', 'N2', 'N3']),
       findings: [
-        { message: 'no-read-anywhere', targets: ['N1'] },
+        { message: 'no-read-anywhere', targets: ['N1'], follows: ['health/metadata-quorum cluster'] },
         { message: 'no-read-anywhere', targets: ['N2'] },
         { message: 'no-read-anywhere', targets: ['N3'] },
       ],
@@ -63,6 +64,32 @@ checkTester(metadataPath, {
       snapshot: withExternalMetadata(withoutReads(clusterBuilder(), ['N1', 'N2', 'N3'])),
       findings: ['N1', 'N2', 'N3'].map((node) => ({ message: 'external-store-silent', targets: [node] })),
     },
+    {
+      name: 'an isolated node, with that node as the cause',
+      snapshot: seenDead(withoutReads(clusterBuilder(), ['N3']), 3, ['N1', 'N2']),
+      findings: [
+        {
+          message: 'no-read-through-node',
+          targets: ['N3'],
+          severity: 'medium',
+          follows: ['health/node-alive N3'],
+        },
+      ],
+    },
+    ...['N3', addressOf(3)].map((target) => ({
+      name: `a read that fails at ${target}, with that dead node as the cause`,
+      snapshot: clusterBuilder()
+        .down('N3')
+        .lose(facts.linearizableRead, 'N2', { ...peerError, target }),
+      findings: [
+        {
+          message: 'no-read-through-node',
+          targets: ['N2'],
+          severity: 'medium' as const,
+          follows: ['health/node-alive N3'],
+        },
+      ],
+    })),
   ],
   unknown: [
     { name: 'a node that does not answer at all', snapshot: clusterBuilder().down('N3'), targets: ['N3'] },

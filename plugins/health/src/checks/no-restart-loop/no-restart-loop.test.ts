@@ -32,6 +32,11 @@ checkTester(noRestartLoop, {
         { message: 'loop', targets: ['N2'], severity: 'critical' },
       ],
     },
+    {
+      name: 'a loop on half of the nodes',
+      snapshot: clusterBuilder({ nodes: 2 }).set(facts.restarts, { count: 2, seconds: 30 }, 'N1'),
+      findings: [{ message: 'loop', targets: ['N1'], severity: 'critical' }],
+    },
   ],
   skipped: [{ name: 'a run without restarts', snapshot: clusterBuilder(), targets: ['N1', 'N2', 'N3'] }],
 })

@@ -1,7 +1,7 @@
 import { clusterBuilder, withExternalMetadata } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
 import { expect, it } from 'vitest'
-import { withServer } from '../../../test/broken-clusters.ts'
+import { seenDead, withoutReads, withServer } from '../../../test/broken-clusters.ts'
 import { stepsIn } from '../../../test/steps.ts'
 import { oneMetadataLeader } from './one-metadata-leader.ts'
 
@@ -38,6 +38,7 @@ checkTester(oneMetadataLeader, {
       snapshot: leaderless,
       findings: [
         {
+          follows: [],
           message: 'no-leader',
           targets: ['cluster'],
           data: {
@@ -55,7 +56,7 @@ checkTester(oneMetadataLeader, {
     {
       name: 'a member that names no leader',
       snapshot: withServer(clusterBuilder(), 'N3', { leader: null }),
-      findings: [{ message: 'views-differ', targets: ['cluster'], severity: 'medium' }],
+      findings: [{ message: 'views-differ', targets: ['cluster'], severity: 'medium', follows: [] }],
     },
     {
       name: 'a member that lags a term behind',
@@ -84,6 +85,18 @@ checkTester(oneMetadataLeader, {
       name: 'two leaders of one term',
       snapshot: withServer(clusterBuilder(), 'N3', { leader: 3 }),
       findings: [{ message: 'two-leaders', targets: ['cluster'] }],
+    },
+    {
+      name: 'the last member of three, with the lost quorum as the cause',
+      snapshot: withServer(clusterBuilder().down('N1').down('N2'), 'N3', { leader: null }),
+      findings: [{ message: 'no-leader', follows: ['health/metadata-quorum cluster'] }],
+    },
+    {
+      name: 'an isolated member without a leader, with that node as the cause',
+      snapshot: withServer(seenDead(withoutReads(clusterBuilder(), ['N3']), 3, ['N1', 'N2']), 'N3', {
+        leader: null,
+      }),
+      findings: [{ message: 'views-differ', severity: 'medium', follows: ['health/node-alive N3'] }],
     },
   ],
   unknown: [

@@ -1,7 +1,7 @@
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
 import { facts, valueOf } from '@restate-preflight/core'
-import { withIdent, withRegistration } from '../../../test/broken-clusters.ts'
+import { replicatedOver, withIdent, withRegistration, withTail } from '../../../test/broken-clusters.ts'
 import { rolesReady } from './roles-ready.ts'
 
 const placedOnTwo = () =>
@@ -86,6 +86,22 @@ checkTester(rolesReady, {
       name: 'a role whose only other node is dead',
       snapshot: withIdent(clusterBuilder({ nodes: 2 }), 'N1', { workerStatus: 'unknown' }).down('N2'),
       findings: [{ message: 'role-not-ready', targets: ['N1'], severity: 'high' }],
+    },
+    {
+      name: 'a node without the role of a log server, which only one log still counts on',
+      snapshot: withRegistration(
+        withTail(clusterBuilder({ partitions: 2 }), 0, replicatedOver([1, 2], { node: 2 })),
+        3,
+        { roles: ['worker'] },
+      ),
+      findings: [
+        { message: 'role-missing', targets: ['N3'], data: { role: ['log-server'], work: ['logs'] } },
+      ],
+    },
+    {
+      name: 'the only log server, which has disabled writes',
+      snapshot: withIdent(clusterBuilder({ nodes: 1 }), 'N1', { logServerStatus: 'failsafe' }),
+      findings: [{ message: 'writes-disabled', targets: ['N1'], severity: 'high' }],
     },
   ],
   unknown: [

@@ -79,5 +79,17 @@ checkTester(storageNotStalled, {
       snapshot: clusterBuilder().lose(facts.metrics, 'N1', 'RP3002'),
       targets: ['N1'],
     },
+    {
+      name: 'databases that do not export whether writes are stopped',
+      snapshot: clusterBuilder().change(
+        facts.metrics,
+        (metrics) => ({
+          ...metrics,
+          databases: (metrics.databases ?? []).map((own) => ({ ...own, isWriteStopped: null })),
+        }),
+        'N2',
+      ),
+      targets: ['N2'],
+    },
   ],
 })

@@ -3,6 +3,7 @@ import { evaluateCheck, lifecycleOf } from '@restate-preflight/core/host'
 import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
 import { expect, it } from 'vitest'
+import { withRegistration } from '../../../test/broken-clusters.ts'
 import { withSnapshots } from '../../../test/snapshots.ts'
 import { trimmedLogsHaveSnapshots } from './trimmed-logs-have-snapshots.ts'
 
@@ -24,6 +25,10 @@ checkTester(trimmedLogsHaveSnapshots, {
       snapshot: withSnapshots(trimmed(), hourly, { follower: { archivedLsn: '35' } }),
     },
     { name: 'a single worker', snapshot: trimmed('30', clusterBuilder({ nodes: 1 })) },
+    {
+      name: 'a single worker next to a node with other roles',
+      snapshot: withRegistration(trimmed('30', clusterBuilder({ nodes: 2 })), 2, { roles: ['admin'] }),
+    },
   ],
   finds: [
     {
@@ -90,6 +95,20 @@ checkTester(trimmedLogsHaveSnapshots, {
           },
         },
       ],
+    },
+    {
+      name: 'a trimmed log of two workers',
+      snapshot: trimmed('30', clusterBuilder({ nodes: 2 })),
+      findings: [{ message: 'no-snapshot', targets: ['0'] }],
+    },
+    {
+      name: 'an older snapshot if one worker trims without snapshots',
+      snapshot: withSnapshots(trimmed(), hourly, { leader: { archivedLsn: '12' } }).change(
+        facts.settings,
+        (own) => ({ ...own, 'worker.durability-mode': 'replica-set-only' }),
+        'N2',
+      ),
+      findings: [{ message: 'no-snapshot', targets: ['0'] }],
     },
   ],
   unknown: [

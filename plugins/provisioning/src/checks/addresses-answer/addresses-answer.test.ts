@@ -20,6 +20,7 @@ checkTester(addressesAnswer, {
           message: 'no-answer',
           targets: [addressOf(3)],
           data: { address: addressOf(3), code: 'RP2101', reason: 'connection refused' },
+          follows: ['health/node-alive N3'],
         },
       ],
     },
@@ -51,6 +52,11 @@ checkTester(addressesAnswer, {
     {
       name: 'an address that was not asked because the run had no time left',
       snapshot: threeAddresses().lose(facts.addressContact, addressOf(2), 'RP6001'),
+      targets: [addressOf(2)],
+    },
+    {
+      name: 'an address that Kubernetes does not forward to',
+      snapshot: threeAddresses().lose(facts.addressContact, addressOf(2), 'RP2502'),
       targets: [addressOf(2)],
     },
   ],

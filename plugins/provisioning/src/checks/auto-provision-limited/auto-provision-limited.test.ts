@@ -36,6 +36,11 @@ checkTester(autoProvisionLimited, {
         },
       ],
     },
+    {
+      name: 'both of two metadata servers',
+      snapshot: enabledOn(['N1', 'N2'], clusterBuilder({ nodes: 2 })),
+      findings: [{ message: 'several', severity: 'low', targets: ['cluster', 'N1', 'N2'] }],
+    },
   ],
   unknown: [
     {

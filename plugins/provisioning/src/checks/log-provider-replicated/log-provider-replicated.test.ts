@@ -67,6 +67,14 @@ checkTester(logProviderReplicated, {
       })),
       findings: [{ message: 'not-replicated', targets: ['cluster'], commands: [] }],
     },
+    {
+      name: 'a partition that has moved away from its local log, next to a log that is not local',
+      snapshot: withLocalLogs(clusterBuilder(), { moved: [1] }).change(facts.logs, (value) => ({
+        ...value,
+        logs: value.logs.map((log) => (log.id === 0 ? { ...log, chain: [] } : log)),
+      })),
+      findings: [{ message: 'data-split', data: { partitions: ['1'] } }],
+    },
   ],
   unknown: [
     {

@@ -41,6 +41,14 @@ checkTester(nodesFindTheirCluster, {
       name: 'a node that reads the metadata of the cluster and is about to join',
       snapshot: joining(20),
     },
+    {
+      name: 'a registered node that has not joined again, which another check reports',
+      snapshot: clusterBuilder().change(
+        facts.ident,
+        (ident) => ({ ...ident, nodeId: null, status: 'starting-up' as const, ageSeconds: 200 }),
+        'N3',
+      ),
+    },
   ],
   finds: [
     {

@@ -4,15 +4,15 @@ import { addressOf, clusterBuilder, unprovisionedBuilder } from '@restate-prefli
 import { checkTester } from '@restate-preflight/testkit/vitest'
 import { provisioningComplete } from './provisioning-complete.ts'
 
-/** A cluster without logs, whose nodes have cached only nodes_config so far. */
-const halfProvisioned = () =>
+/** A cluster without logs, whose nodes have cached only this version of nodes_config so far. */
+const halfProvisioned = (nodesConfiguration = 5) =>
   ['N1', 'N2', 'N3'].reduce(
     (builder, key) =>
       builder.change(
         facts.ident,
         (ident) => ({
           ...ident,
-          cachedVersions: { nodesConfiguration: 5, partitionTable: 0, logs: 0, schema: 0 },
+          cachedVersions: { nodesConfiguration, partitionTable: 0, logs: 0, schema: 0 },
         }),
         key,
       ),
@@ -71,6 +71,23 @@ checkTester(provisioningComplete, {
           commands: ['restatectl metadata-server list-servers'],
         },
       ],
+    },
+    ...['nodes_config', 'bifrost_config'].map((key) => ({
+      name: `a store that lost only ${key}, although no node has cached it`,
+      snapshot: halfProvisioned(0).set(facts.stored, null, key),
+      findings: [{ message: 'keys-lost', targets: [key], follows: [`consistency/cache-not-ahead ${key}`] }],
+    })),
+    {
+      name: 'only the missing key that a node has cached',
+      snapshot: halfProvisioned()
+        .set(facts.stored, null, 'bifrost_config')
+        .set(facts.stored, null, 'partition_table')
+        .change(
+          facts.ident,
+          (ident) => ({ ...ident, cachedVersions: { ...ident.cachedVersions, partitionTable: 2 } }),
+          'N2',
+        ),
+      findings: [{ message: 'keys-lost', targets: ['partition_table'] }],
     },
   ],
   unknown: [

@@ -32,6 +32,10 @@ checkTester(callsStart, {
       name: 'a long backlog behind calls that make progress',
       snapshot: waitingFor(600, invocations([{ ...hanging, maxIdleSeconds: 3, minIdleSeconds: 0 }])),
     },
+    {
+      name: 'a backlog next to suspended calls, which hold no slot',
+      snapshot: waitingFor(600, invocations([{ ...hanging, status: 'suspended' }])),
+    },
   ],
   finds: [
     {
@@ -124,6 +128,14 @@ checkTester(callsStart, {
       name: 'calls that hang while others complete',
       snapshot: waitingFor(300, { ...succeededAgo(1), open: [hanging] }),
       findings: [{ message: 'some-wait', targets: ['cluster'], severity: 'medium' }],
+    },
+    {
+      name: 'calls that hang next to those of another handler that work',
+      snapshot: waitingFor(
+        300,
+        invocations([hanging, { ...hanging, handler: 'view', minIdleSeconds: 0, maxIdleSeconds: 1 }]),
+      ),
+      findings: [{ message: 'some-wait', severity: 'medium' }],
     },
   ],
 })

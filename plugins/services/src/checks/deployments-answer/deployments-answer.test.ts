@@ -14,6 +14,17 @@ import { deploymentsAnswer } from './deployments-answer.ts'
 
 const refused = failingCalls({ code: 'RT0010', reason: 'connection refused', deployment: null })
 
+const unanswered = () =>
+  withGroups(
+    ...['add', 'view'].flatMap(
+      (handler) =>
+        [
+          [100, 'succeeded', [600, 61], { handler }],
+          [20, 'running', [60, 3], { handler, deployment: null }],
+        ] as const,
+    ),
+  )
+
 checkTester(deploymentsAnswer, {
   passes: [
     { name: 'deployments without failing calls', snapshot: withCart() },
@@ -26,19 +37,15 @@ checkTester(deploymentsAnswer, {
     { name: 'a handler that throws', snapshot: withFailing([failingCalls()]) },
     { name: 'paused calls, which are not tried', snapshot: withFailing([{ ...refused, status: 'paused' }]) },
     { name: 'an outage within the limit', snapshot: withFailing([refused]), options: { maxSeconds: 601 } },
+    {
+      name: 'two handlers that hang on an endpoint that has just answered',
+      snapshot: unanswered().set(facts.invocations, succeededAgo(1)),
+    },
   ],
   finds: [
     {
       name: 'an endpoint that answers no call of two handlers',
-      snapshot: withGroups(
-        ...['add', 'view'].flatMap(
-          (handler) =>
-            [
-              [100, 'succeeded', [600, 61], { handler }],
-              [20, 'running', [60, 3], { handler, deployment: null }],
-            ] as const,
-        ),
-      ),
+      snapshot: unanswered(),
       findings: [
         { message: 'no-answer', targets: ['cluster'], magnitude: 40, data: { uri: 'http://cart:9080/' } },
       ],
@@ -119,6 +126,19 @@ checkTester(deploymentsAnswer, {
       findings: [
         { message: 'silent', targets: ['cluster'], severity: 'medium', data: { deployment: 'dp_1' } },
       ],
+    },
+    {
+      name: 'young calls that have failed again',
+      snapshot: withFailing([{ ...refused, oldestSeconds: 30, hasFailedAgain: true }]),
+      findings: [{ message: 'silent', severity: 'medium' }],
+    },
+    {
+      name: 'calls that have failed for exactly the limit, next to young ones',
+      snapshot: withFailing([
+        { ...refused, oldestSeconds: 60 },
+        { ...refused, handler: 'view', oldestSeconds: 5 },
+      ]),
+      findings: [{ message: 'silent', severity: 'medium' }],
     },
   ],
   unknown: [

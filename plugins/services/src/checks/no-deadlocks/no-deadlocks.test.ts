@@ -45,5 +45,11 @@ checkTester(noDeadlocks, {
         },
       ],
     },
+    {
+      name: 'a deadlock that causes an outage, before the limit',
+      snapshot: deadlockKeys(withRelease),
+      options: { maxSeconds: 600 },
+      findings: [{ message: 'deadlock', severity: 'high' }],
+    },
   ],
 })

@@ -45,6 +45,16 @@ checkTester(subscriptionsUnique, {
       snapshot: having({}, { id: 'sub_2' }),
       targets: ['cluster'],
     },
+    {
+      name: 'an original whose group is not known',
+      snapshot: having({ createdAt: own('sub_1').createdAt }, own('sub_2', 2)),
+      targets: ['cluster'],
+    },
+    {
+      name: 'a later subscription whose group is not known',
+      snapshot: having(own('sub_1'), { id: 'sub_2', createdAt: own('sub_2', 2).createdAt }),
+      targets: ['cluster'],
+    },
   ],
   skipped: [{ name: 'a cluster without subscriptions', snapshot: withCart(), targets: ['cluster'] }],
 })
