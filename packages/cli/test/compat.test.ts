@@ -1,6 +1,7 @@
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { toErrorRecord } from '@restate-preflight/core/host'
+import { temporaryFolder } from './folder.ts'
 import { beforeEach, describe, expect, it, vi } from 'vitest'
 
 let stderr = ''
@@ -230,4 +231,21 @@ describe('a report 1.0.0', () => {
   ])('is refused if it is incomplete (%#)', async (content, code) => {
     await expect(parse(content)).rejects.toMatchObject({ code })
   })
+})
+
+it('runs `waiver prune` of earlier versions', async () => {
+  await using folder = await temporaryFolder()
+  const file = folder.file('waivers.yaml')
+  const waiver = {
+    id: 'past',
+    check: 'health/node-alive',
+    reason: 'a disk is ordered',
+    expires: '2020-01-01',
+  }
+  writeFileSync(file, JSON.stringify({ waivers: [waiver] }))
+  using _stdout = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
+  const { runCommandLine } = await import('../src/compat/command-line.ts')
+  const pjson = { name: 'test', version: '0.0.0', oclif: {} }
+  await runCommandLine(['waiver', 'prune', '--waivers', file], { root: folder.path, pjson })
+  expect(readFileSync(file, 'utf8')).not.toContain('past')
 })

@@ -1,6 +1,7 @@
 /** What `plan`, `can-i` and `waiver remove` decide before and after they ask the cluster. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { defineCheck, definePlugin, facts } from '@restate-preflight/core'
+import { clusterBuilder } from '@restate-preflight/testkit'
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { configFile, enterWorkspace, exitCodes, run, startCluster, writeJson } from './workspace.ts'
 
@@ -31,6 +32,13 @@ describe('a question about a node', () => {
   it('accepts the pause of a single node only with --downtime', async () => {
     const { addresses } = await startCluster({ nodes: 1 })
     expect(await exitCodes(`can-i restart N1 -s ${addresses.join()}`, '', '--downtime 2m')).toEqual([5, 0])
+  })
+
+  it('accepts a pause during an outage only after --wait', async () => {
+    writeJson('outage.json', clusterBuilder().refusing('N1', 503).build())
+    expect(await exitCodes('can-i restart N2 --from outage.json --downtime 2m', '', '--wait 1m')).toEqual([
+      4, 0,
+    ])
   })
 
   it('judges the version in --to', async () => {
@@ -70,6 +78,12 @@ describe('a rolling restart', () => {
     const { exitCode } = await run(`plan:rolling-restart -s ${addresses.join()} ${restart}`)
     expect([exitCode, existsSync('restarted-N1'), existsSync(stateFile)]).toEqual([5, false, false])
   })
+})
+
+it('plans no upgrade to a version that cannot read the data', async () => {
+  const { addresses } = await startCluster()
+  const { exitCode, stdout } = await run(`plan:upgrade -s ${addresses.join()} --to 1.4.0`)
+  expect([exitCode, stdout]).toEqual([5, expect.stringContaining('1.4.0')])
 })
 
 it('takes `remove deployment` as a question about a node of that name in a saved snapshot', async () => {

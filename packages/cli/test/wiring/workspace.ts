@@ -15,6 +15,7 @@ import Check from '../../src/commands/check.ts'
 import Gate from '../../src/commands/gate/gate.ts'
 import MetadataGet from '../../src/commands/metadata/metadata-get.ts'
 import PlanRollingRestart from '../../src/commands/plan/plan-rolling-restart.ts'
+import PlanUpgrade from '../../src/commands/plan/plan-upgrade.ts'
 import WaiverRemove from '../../src/commands/waivers/waiver-remove.ts'
 import { describeError, exitCodeFor } from '../../src/running/errors.ts'
 import { temporaryFolder } from '../folder.ts'
@@ -62,6 +63,7 @@ const commands = new Map<
   ['can-i', CanI],
   ['metadata:get', MetadataGet],
   ['plan:rolling-restart', PlanRollingRestart],
+  ['plan:upgrade', PlanUpgrade],
   ['waiver:remove', WaiverRemove],
 ])
 
