@@ -2,7 +2,7 @@
  * What the built-in checks share besides the main entry: questions about a cluster and its versions, advice and quantities.
  * @packageDocumentation
  */
-export { kubectl, restate } from './advice/command.ts'
+export { kubectl, restate } from './steps/command.ts'
 export {
   notReadyText,
   openThePorts,
@@ -11,9 +11,9 @@ export {
   stepsToInspect,
   stepToDescribe,
   whyNotReady,
-} from './advice/operator.ts'
-export { failingPods, stepsForFailingPods } from './advice/pod-steps.ts'
-export { noteOnChangedSteps } from './advice/other-code.ts'
+} from './error/operator.ts'
+export { failingPods, stepsForFailingPods } from './checks/pod-steps.ts'
+export { noteOnChangedSteps } from './calls/other-code.ts'
 export { type BrokenRelease, stepToReplaceCode } from './advice/replace-code.ts'
 export { planRollback, type Rollback } from './advice/rollback.ts'
 export { stepsToGoBack, stepsToRepair } from './advice/rollback-steps.ts'
@@ -27,7 +27,7 @@ export { canCreateLogs } from './cluster/new-logs.ts'
 export { newestView } from './cluster/newest-view.ts'
 export { newestRaftConfiguration, raftConfigurations, raftMembers } from './cluster/raft.ts'
 export { loopingNodes } from './cluster/restart-loop.ts'
-export { logServerReadiness } from './cluster/role-readiness.ts'
+export { logServerReadiness } from './what-if/role-readiness.ts'
 export {
   compareDestinations,
   readTrimDelayMs,
@@ -35,13 +35,13 @@ export {
 } from './cluster/snapshot-destinations.ts'
 export { type SplitPartition, splitPartitions, startsOnOneNode } from './cluster/split-logs.ts'
 export { errorName } from './error/meaning.ts'
-export { isGatewayFailure } from './error/silence.ts'
+export { isGatewayFailure } from './facts/silence.ts'
 export type { DailyCount, MetadataEdit, Setback, TypedMetadata } from './facts/earlier-run-facts.ts'
 export { parseByteSize } from './input/byte-size.ts'
 export { clusterCanBecome } from './lifecycle/cluster-states.ts'
 export { movedNodes } from './lifecycle/moved-nodes.ts'
 export { nodeCanBecome } from './lifecycle/node-states.ts'
-export { isSilent } from './lifecycle/states-in.ts'
+export { isSilent } from './cluster/states-in.ts'
 export { repeatedElections, type TermReading } from './members/elections.ts'
 export { type Members, membersOf } from './members/members.ts'
 export { meanText, slownessText } from './members/weakness.ts'
@@ -52,19 +52,19 @@ export {
   valueLimitIn,
 } from './metadata/metadata-size-limit.ts'
 export { findSnapshotsAhead, type LogFacts } from './cluster/snapshots-ahead.ts'
-export { changeText } from './metadata/diff/change.ts'
+export { changeText } from './model/change.ts'
 export { changesOfEdit } from './metadata/edits.ts'
 export { cachedKeys, cachedVersion, isCachedKey } from './metadata/places.ts'
 export { defaultOutageLimit } from './calls/judge/limits.ts'
-export { handlerHistory, isUsualPolling } from './outages/history.ts'
-export type { HandlerOutage } from './outages/outage.ts'
+export { handlerHistory, isUsualPolling } from './calls/history.ts'
+export type { HandlerOutage } from './model/outage.ts'
 export { hasAbility, isBefore, minorOf, releasesOfMinor, versionsWith } from './versions/lookup.ts'
 export type { Ability } from './versions/release.ts'
 export { releases } from './versions/releases.ts'
 export { rejectedDeployments } from './versions/service-protocol.ts'
 export { isLeaving } from './what-if/kept-out.ts'
 export { remediesFor, segmentAfter, unfreezeElections } from './what-if/index.ts'
-export { listNodes } from './words/node-names.ts'
+export { listNodes } from './snapshot/node-names.ts'
 export {
   bytesText,
   dayMs,

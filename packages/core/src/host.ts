@@ -2,16 +2,16 @@
  * For programs that read clusters, run checks or print reports. It may change in any release.
  * @packageDocumentation
  */
-export { actionText, commandOf, draftOf, firstSteps, toAction, type MarkedAction } from './advice/action.ts'
+export { actionText, commandOf, draftOf, firstSteps, toAction, type MarkedAction } from './steps/action.ts'
 export { commandLines } from './advice/command-lines.ts'
 export { changeEach, listCalls } from './calls/call-commands.ts'
 export { type Move, moveOf, withoutOtherCaveats } from './calls/moves.ts'
-export { commandText, redirectionText } from './advice/command.ts'
+export { commandText, redirectionText } from './steps/command.ts'
 export { isWrite, listEffects } from './advice/command-effects.ts'
 export { cautionFor } from './advice/dangerous-steps.ts'
 export { trimsAtOnce } from './advice/delayed-trims.ts'
 export { findDownNodes, keepSafeSteps } from './advice/safe-steps.ts'
-export { findHoldings, isDrained, nodesetOf } from './cluster/holdings.ts'
+export { findHoldings, isDrained, nodesetOf } from './what-if/holdings.ts'
 export {
   distinctSteps,
   maxPodsInAdvice,
@@ -19,12 +19,12 @@ export {
   stepsInPods,
   stepToDiagnose,
   type ServerStep,
-} from './advice/pod-steps.ts'
-export { noteOnAlikeSteps, noteOnPreviousCode } from './advice/other-code.ts'
+} from './checks/pod-steps.ts'
+export { noteOnAlikeSteps, noteOnPreviousCode } from './calls/other-code.ts'
 export { selectionArguments } from './calls/selection-arguments.ts'
 export { registerAgain, whenToStayAt } from './advice/replace-code.ts'
 export { askToRollBack, callsOfRollback, noteOnWaits, type SeenCalls } from './advice/rollback-steps.ts'
-export { shellWord } from './advice/shell-word.ts'
+export { shellWord } from './steps/shell-word.ts'
 export { callErrorModes } from './calls/error-codes.ts'
 export { handlerKey } from './calls/handler-key.ts'
 export type { CodeUnderTest } from './calls/judge/code-under-test.ts'
@@ -60,7 +60,7 @@ export { collectorsOf, pluginApiVersion, pluginDefect } from './checks/plugin.ts
 export { fillMessage, renderMessage } from './checks/render-message.ts'
 export { isStandardSchema } from './checks/standard-schema.ts'
 export { hasResults } from './cluster/broken-paths.ts'
-export { closedLogs } from './cluster/closed-logs.ts'
+export { closedLogs } from './what-if/closed-logs.ts'
 export { type Dispute, disputesIn } from './cluster/disputes.ts'
 export { type Gateway, identifyingAddress, kubernetesAddress, type Passage } from './cluster/gateway.ts'
 export { progressOf, waitingLeaders } from './cluster/leader-progress.ts'
@@ -75,7 +75,7 @@ export { isProgramMissing } from './error/missing-program.ts'
 export { actionsFor, meaningOf } from './error/meaning.ts'
 export { needsNewerNode, unloadableOnThisNode } from './error/older-node.ts'
 export { toErrorRecord } from './error/preflight-error.ts'
-export { errorKind, isDown } from './error/silence.ts'
+export { errorKind, isDown } from './facts/silence.ts'
 export { evaluateCheck } from './evaluate/evaluate.ts'
 export type { EvaluationInput, Judgement, Outcome, Reading } from './evaluate/outcome.ts'
 export { outsideOf } from './evaluate/outside.ts'
@@ -89,7 +89,7 @@ export {
   outOfScope,
   whyServicesAreLeftOut,
 } from './evaluate/scope.ts'
-export { checkCostText, costOf, requestsOf, typicalSize } from './facts/cost.ts'
+export { checkCostText, costOf, requestsOf, typicalSize } from './checks/cost.ts'
 export {
   deploymentFacts,
   type HandlerContract,
@@ -126,7 +126,7 @@ export { askedPauseMs } from './input/retry-after.ts'
 export { encodingOf } from './input/text-encoding.ts'
 export { clusterStateTable } from './lifecycle/cluster-states.ts'
 export { lifecycleFacts } from './lifecycle/cluster-view.ts'
-export { markReportedLosses } from './lifecycle/reported-losses.ts'
+export { markReportedLosses } from './metadata/reported-losses.ts'
 export { rejoiningSeconds } from './lifecycle/transitions.ts'
 export { earlierSnapshotOf, lastReadFacts, withEarlierSnapshot } from './lifecycle/earlier-snapshot.ts'
 export { lifecycleOf } from './lifecycle/lifecycle-of.ts'
@@ -134,7 +134,7 @@ export { nodeStateTable } from './lifecycle/node-states.ts'
 export { type ProvisionReview, reviewProvisioning } from './lifecycle/provision-review.ts'
 export { type ReviewLine, reviewTopics } from './lifecycle/review-line.ts'
 export { stateDescription, stateDiagram, statePage } from './lifecycle/state-page.ts'
-export { clusterStates, nodeStates, type Stage } from './lifecycle/state.ts'
+export { clusterStates, nodeStates, type Stage } from './model/state.ts'
 export { canFollow, stageReached } from './lifecycle/transition.ts'
 export {
   bodyVersionOf,
@@ -152,7 +152,7 @@ export {
   propertyText,
   sideBySide,
   subjectText,
-} from './metadata/diff/change.ts'
+} from './model/change.ts'
 export { diffEpoch } from './metadata/diff/diff-epoch.ts'
 export { diffLogs } from './metadata/diff/diff-logs.ts'
 export { diffNodes } from './metadata/diff/diff-nodes.ts'
@@ -168,10 +168,10 @@ export {
   type VersionCell,
 } from './metadata/reading.ts'
 export { mayHoldSecrets } from './metadata/secret-keys.ts'
-export type { BrokenPath } from './outages/broken-path.ts'
+export type { BrokenPath } from './model/broken-path.ts'
 export { handlerDoubts, handlerOutages, handlerProblem, verdictsIn } from './outages/handlers.ts'
 export { isProbed } from './outages/ingress.ts'
-export type { ClusterOutage } from './outages/outage.ts'
+export type { ClusterOutage } from './model/outage.ts'
 export { outagesIn } from './outages/outages-in.ts'
 export { composeCheckPage, confirmationOf } from './page/check-page.ts'
 export { composeErrorPage } from './page/error-page.ts'
@@ -194,7 +194,7 @@ export {
   type ServeConfig,
 } from './settings/config.ts'
 export type { WaiverEntry } from './settings/waiver-file.ts'
-export { capturableFacts, completeCapture } from './snapshot/capture.ts'
+export { capturableFacts, completeCapture } from './metadata/capture.ts'
 export {
   type CaptureNote,
   foundationFacts,
@@ -234,7 +234,7 @@ export {
   sdks,
 } from './versions/sdks.ts'
 export { nearestWord } from './words/nearest-word.ts'
-export { listNodes } from './words/node-names.ts'
+export { listNodes } from './snapshot/node-names.ts'
 export {
   ageText,
   bytesText,

@@ -2,8 +2,8 @@
  * What authors of checks use: definitions, facts, findings and the rules of quorums.
  * @packageDocumentation
  */
-export type { Action, ActionDraft, ActionText } from './advice/action.ts'
-export { type Command, preflight, restatectl } from './advice/command.ts'
+export type { Action, ActionDraft, ActionText } from './steps/action.ts'
+export { type Command, preflight, restatectl } from './steps/command.ts'
 export {
   type Absence,
   type Applies,
@@ -33,8 +33,8 @@ export { type Config, type ConfigFile, defineConfig } from './settings/config.ts
 export { derived, logWithId, type ReplicaOnNode, replicasIn } from './facts/derived.ts'
 export type { EarlierSnapshot, RecordedHistory } from './facts/earlier-run-facts.ts'
 export type { ErrorCode } from './error/catalogue.ts'
-export { type ErrorRecord, isOutOfReach, isSkipped, whyNotAsked } from './error/error-record.ts'
-export { isSilence } from './error/silence.ts'
+export { type ErrorRecord, isOutOfReach, isSkipped, whyNotAsked } from './model/error-record.ts'
+export { isSilence } from './facts/silence.ts'
 export { errorRecord, PreflightError } from './error/preflight-error.ts'
 export {
   clusterSubject,
@@ -67,10 +67,10 @@ export {
 } from './checks/finding.ts'
 export { freshness, freshViews } from './cluster/fresh-views.ts'
 export { leadersOf } from './cluster/leaders.ts'
-export type { ClusterState, Lifecycle, NodeLifecycle, NodeState } from './lifecycle/state.ts'
+export type { ClusterState, Lifecycle, NodeLifecycle, NodeState } from './model/state.ts'
 export type { Message, MessageData, MessageValue } from './checks/message.ts'
 export { externalMetadataStore, hasExternalMetadataStore } from './metadata/metadata-store.ts'
-export { type NamedNode, type NameOf, nodeName, nodeNames } from './words/node-names.ts'
+export { type NamedNode, type NameOf, nodeName, nodeNames } from './snapshot/node-names.ts'
 export type { OptionDeclaration, Options, OptionSchema, OptionValues } from './checks/option.ts'
 export { definePlugin, type Plugin, type PluginDetails } from './checks/plugin.ts'
 export {
@@ -102,4 +102,4 @@ export {
   workWithout,
 } from './what-if/index.ts'
 export { agree, counted, list } from './words/words.ts'
-export type { Outage } from './outages/outage.ts'
+export type { Outage } from './model/outage.ts'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { isWrite, listEffects } from './command-effects.ts'
-import { preflight, restatectl } from './command.ts'
+import { preflight, restatectl } from '../steps/command.ts'
 
 it.each([
   ['restatectl ms remove-node N3', ['membership']],

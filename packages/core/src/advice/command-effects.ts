@@ -3,8 +3,8 @@
  * @packageDocumentation
  */
 
-import { type ActionText, commandOf, draftOf } from './action.ts'
-import type { Command } from './command.ts'
+import { type ActionText, commandOf, draftOf } from '../steps/action.ts'
+import type { Command } from '../steps/command.ts'
 
 /** What a subcommand changes. */
 export interface CommandEffect {

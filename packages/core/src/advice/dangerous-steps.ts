@@ -3,15 +3,15 @@
  * @packageDocumentation
  */
 
-import { type ActionDraft, type ActionText, draftOf } from './action.ts'
+import { type ActionDraft, type ActionText, draftOf } from '../steps/action.ts'
 import { listRestatectlCalls } from './command-effects.ts'
 import { splitPartitions } from '../cluster/split-logs.ts'
-import { preflight } from './command.ts'
+import { preflight } from '../steps/command.ts'
 import { derived } from '../facts/derived.ts'
 import { facts } from '../facts/facts.ts'
 import type { Confirmation } from '../checks/finding.ts'
 import { rejoiningSeconds } from '../lifecycle/transitions.ts'
-import { nodeNames } from '../words/node-names.ts'
+import { nodeNames } from '../snapshot/node-names.ts'
 import { type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
 import { agree, list } from '../words/words.ts'
 

@@ -7,9 +7,9 @@ import { compareDestinations, type SnapshotDestinations } from '../cluster/snaps
 import { facts } from '../facts/facts.ts'
 import { type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
 import { formatDuration } from '../words/quantities.ts'
-import { type ActionDraft, type ActionText, commandOf, draftOf } from './action.ts'
+import { type ActionDraft, type ActionText, commandOf, draftOf } from '../steps/action.ts'
 import { isTrimFlag, isWrite, listRestatectlCalls } from './command-effects.ts'
-import { preflight } from './command.ts'
+import { preflight } from '../steps/command.ts'
 
 /** The steps without commands that trim at once, unless the workers that stay have one snapshot destination. */
 export const delayTrims = (

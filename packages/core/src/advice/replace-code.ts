@@ -3,10 +3,10 @@
  * @packageDocumentation
  */
 
-import type { ActionText } from './action.ts'
-import { type Command, restate } from './command.ts'
-import { operatorResourceOf } from './operator.ts'
-import { noteOnChangedSteps } from './other-code.ts'
+import type { ActionText } from '../steps/action.ts'
+import { type Command, restate } from '../steps/command.ts'
+import { operatorResourceOf } from '../error/operator.ts'
+import { noteOnChangedSteps } from '../calls/other-code.ts'
 
 /** What is known about a release that does not work. */
 export interface BrokenRelease {

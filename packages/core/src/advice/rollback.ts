@@ -6,7 +6,7 @@
 import { noteOnProtocol } from '../calls/moves.ts'
 import type { Deployment, Instant, Service } from '../model/index.ts'
 import { agree, list } from '../words/words.ts'
-import { operatorResourceOf } from './operator.ts'
+import { operatorResourceOf } from '../error/operator.ts'
 
 /** How to undo a release. */
 export interface Rollback {

@@ -3,18 +3,18 @@
  * @packageDocumentation
  */
 
-import { isDrained } from '../cluster/holdings.ts'
+import { isDrained } from '../what-if/holdings.ts'
 import { findAllSnapshotsAhead } from '../cluster/snapshots-ahead.ts'
-import { isDown } from '../error/silence.ts'
+import { isDown } from '../facts/silence.ts'
 import { derived } from '../facts/derived.ts'
 import { facts } from '../facts/facts.ts'
 import { factOf, nodeKey, type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
 import { partsOf } from '../what-if/parts-of.ts'
-import { listNodes, nodeNames } from '../words/node-names.ts'
+import { listNodes, nodeNames } from '../snapshot/node-names.ts'
 import { agree } from '../words/words.ts'
-import { type ActionDraft, type ActionText, commandOf, draftOf } from './action.ts'
+import { type ActionDraft, type ActionText, commandOf, draftOf } from '../steps/action.ts'
 import { isWrite, listEffects, listRestatectlCalls } from './command-effects.ts'
-import { preflight } from './command.ts'
+import { preflight } from '../steps/command.ts'
 import { type Basis, cautionFor, withoutDanger } from './dangerous-steps.ts'
 import { delayTrims } from './delayed-trims.ts'
 import { askAboutUnknownState } from './unknown-states.ts'

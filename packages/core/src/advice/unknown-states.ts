@@ -4,8 +4,8 @@ import { hasExternalMetadataStore } from '../metadata/metadata-store.ts'
 import type { ClusterStateView, Ident, Logs, NodesConfiguration } from '../model/index.ts'
 import { type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
 import { findNewerVersion } from '../versions/newer-version.ts'
-import { nodeNames } from '../words/node-names.ts'
-import type { ActionDraft } from './action.ts'
+import { nodeNames } from '../snapshot/node-names.ts'
+import type { ActionDraft } from '../steps/action.ts'
 
 /**
  * The step that replaces all writes while the cluster has a state, a provider or a status that is not known; otherwise null. Such a value

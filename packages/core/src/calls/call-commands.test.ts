@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { commandText } from '../advice/command.ts'
+import { commandText } from '../steps/command.ts'
 import { changeCalls } from './call-commands.ts'
 import type { CallSelection } from './selection.ts'
 

@@ -3,7 +3,7 @@
  * @packageDocumentation
  */
 
-import { type Command, preflight, restate } from '../advice/command.ts'
+import { type Command, preflight, restate } from '../steps/command.ts'
 import { selectionArguments } from './selection-arguments.ts'
 import type { CallQuery, CallSelection, ListedCalls } from './selection.ts'
 

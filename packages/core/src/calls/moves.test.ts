@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { type ActionDraft, toAction } from '../advice/action.ts'
-import { distinctSteps } from '../advice/pod-steps.ts'
+import { type ActionDraft, toAction } from '../steps/action.ts'
+import { distinctSteps } from '../checks/pod-steps.ts'
 import { stepsToMove, stepsToMoveSafely } from './moves.ts'
 import type { CallQuery } from './selection.ts'
 

@@ -3,9 +3,9 @@
  * @packageDocumentation
  */
 
-import type { ActionDraft } from '../advice/action.ts'
-import type { Command } from '../advice/command.ts'
-import { noteOnChangedSteps } from '../advice/other-code.ts'
+import type { ActionDraft } from '../steps/action.ts'
+import type { Command } from '../steps/command.ts'
+import { noteOnChangedSteps } from './other-code.ts'
 import type { Deployment, InvocationStatus } from '../model/index.ts'
 import { isBefore } from '../versions/lookup.ts'
 import { acceptedProtocols } from '../versions/service-protocol.ts'

@@ -3,7 +3,7 @@
  * @packageDocumentation
  */
 
-import type { Command } from '../advice/command.ts'
+import type { Command } from '../steps/command.ts'
 import type { CallPosition, Calls, Instant, InvocationStatus } from '../model/index.ts'
 
 /** The calls that a step is about. */

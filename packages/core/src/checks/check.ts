@@ -3,15 +3,15 @@
  * @packageDocumentation
  */
 
-import type { ActionText } from '../advice/action.ts'
+import type { ActionText } from '../steps/action.ts'
 import type { ErrorCode, ErrorRecord } from '../error/index.ts'
 import type { Fact, FactDefinition, FactValue } from '../facts/fact.ts'
 import type { Cause, Evidence, Severity, Target, TargetKind } from './finding.ts'
-import type { Lifecycle } from '../lifecycle/state.ts'
+import type { Lifecycle } from '../model/state.ts'
 import type { Message, MessageData, MessageValue } from './message.ts'
-import type { NameOf } from '../words/node-names.ts'
+import type { NameOf } from '../snapshot/node-names.ts'
 import type { Options, OptionValues } from './option.ts'
-import type { Outage } from '../outages/outage.ts'
+import type { Outage } from '../model/outage.ts'
 import type { NodeEntry } from '../snapshot/snapshot.ts'
 
 /**

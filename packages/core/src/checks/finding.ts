@@ -3,7 +3,7 @@
  * @packageDocumentation
  */
 
-import type { Action } from '../advice/action.ts'
+import type { Action } from '../steps/action.ts'
 import type { Instant, Json } from '../model/index.ts'
 
 /** All severities, from lowest to highest. */

@@ -3,8 +3,8 @@
  * @packageDocumentation
  */
 
-import type { Action, ActionText } from '../advice/action.ts'
-import type { Command } from '../advice/command.ts'
+import type { Action, ActionText } from '../steps/action.ts'
+import type { Command } from '../steps/command.ts'
 
 /**
  * The texts of a finding. `{name}` is a placeholder, for which the check must provide a value; the compiler verifies it. Findings with the

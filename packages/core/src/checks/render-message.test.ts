@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { actionText } from '../advice/action.ts'
+import { actionText } from '../steps/action.ts'
 import type { Message, MessageValue } from './message.ts'
-import { nodeNames } from '../words/node-names.ts'
+import { nodeNames } from '../snapshot/node-names.ts'
 import { renderMessage } from './render-message.ts'
 import { reported } from './reported.ts'
 

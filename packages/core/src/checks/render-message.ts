@@ -1,5 +1,5 @@
-import { commandOf, draftOf, toAction, type Action, type ActionDraft } from '../advice/action.ts'
-import { type Command, isLiteral } from '../advice/command.ts'
+import { commandOf, draftOf, toAction, type Action, type ActionDraft } from '../steps/action.ts'
+import { type Command, isLiteral } from '../steps/command.ts'
 import { compareText } from './finding.ts'
 import {
   placeholder,
@@ -10,10 +10,10 @@ import {
   wordsIn,
 } from './message.ts'
 import type { PodView } from '../model/pods.ts'
-import type { NameOf } from '../words/node-names.ts'
-import { type ServerStep, stepsInPods } from '../advice/pod-steps.ts'
+import type { NameOf } from '../snapshot/node-names.ts'
+import { type ServerStep, stepsInPods } from './pod-steps.ts'
 import { reported } from './reported.ts'
-import { shellWord } from '../advice/shell-word.ts'
+import { shellWord } from '../steps/shell-word.ts'
 import { firstOf, list, secondOf } from '../words/words.ts'
 
 type Data = { readonly [name: string]: MessageValue }

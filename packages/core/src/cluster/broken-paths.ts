@@ -5,8 +5,8 @@
 
 import { derived } from '../facts/derived.ts'
 import type { CallProbes, IngressProbes, NodesConfiguration } from '../model/index.ts'
-import type { NameOf } from '../words/node-names.ts'
-import type { BrokenPath, PathWithoutNodes } from '../outages/broken-path.ts'
+import type { NameOf } from '../snapshot/node-names.ts'
+import type { BrokenPath, PathWithoutNodes } from '../model/broken-path.ts'
 import { nodeKey } from '../snapshot/snapshot.ts'
 import { agree, counted } from '../words/words.ts'
 

@@ -1,4 +1,4 @@
-import type { Lifecycle } from '../lifecycle/state.ts'
+import type { Lifecycle } from '../model/state.ts'
 import type { Logs, NodesConfiguration } from '../model/index.ts'
 import { canStoreLogs } from './quorum.ts'
 import { nodeKey } from '../snapshot/snapshot.ts'

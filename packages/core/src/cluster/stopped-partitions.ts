@@ -3,11 +3,11 @@
  * @packageDocumentation
  */
 
-import { isDown } from '../error/silence.ts'
+import { isDown } from '../facts/silence.ts'
 import { facts } from '../facts/facts.ts'
 import { leadersOf } from './leaders.ts'
-import { isSilent } from '../lifecycle/states-in.ts'
-import type { Lifecycle } from '../lifecycle/state.ts'
+import { isSilent } from './states-in.ts'
+import type { Lifecycle } from '../model/state.ts'
 import { factOf, nodeKey, valueOf, valuesOf, type Snapshot } from '../snapshot/snapshot.ts'
 
 /** A partition that does not execute calls, so callers have to wait. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { toAction, type ActionText } from '../advice/action.ts'
+import { toAction, type ActionText } from '../steps/action.ts'
 import issued from './issued-codes.json' with { type: 'json' }
 import { errorCatalogue, errorLayers, isErrorCode, retiredErrorCodes } from './catalogue.ts'
 import { actionsFor } from './meaning.ts'

@@ -1,4 +1,4 @@
-import { preflight } from '../advice/command.ts'
+import { preflight } from '../steps/command.ts'
 import { adminErrors } from './admin-errors.ts'
 import { configureErrors } from './configure-errors.ts'
 import { deploymentErrors } from './deployment-errors.ts'

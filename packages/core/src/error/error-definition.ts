@@ -1,4 +1,4 @@
-import type { ActionText } from '../advice/action.ts'
+import type { ActionText } from '../steps/action.ts'
 
 /**
  * How the node that was asked has failed.

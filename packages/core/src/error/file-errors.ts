@@ -1,4 +1,4 @@
-import { preflight } from '../advice/command.ts'
+import { preflight } from '../steps/command.ts'
 import type { ErrorDefinition } from './error-definition.ts'
 
 /** Errors about files: snapshots, captures, reports, signatures and keys. */

@@ -4,7 +4,7 @@
  */
 export * from './catalogue.ts'
 export * from './error-definition.ts'
-export * from './error-record.ts'
+export * from '../model/error-record.ts'
 export * from './file-problem.ts'
 export * from './lifecycle-meanings.ts'
 export * from './meaning.ts'

@@ -1,4 +1,4 @@
-import { kubectl } from '../advice/command.ts'
+import { kubectl } from '../steps/command.ts'
 import type { ErrorDefinition } from './error-definition.ts'
 
 /** Why a cluster could not be found or reached through Kubernetes. */

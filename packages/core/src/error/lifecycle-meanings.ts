@@ -1,6 +1,6 @@
-import { preflight } from '../advice/command.ts'
-import type { ActionText } from '../advice/action.ts'
-import type { ClusterState, NodeState } from '../lifecycle/state.ts'
+import { preflight } from '../steps/command.ts'
+import type { ActionText } from '../steps/action.ts'
+import type { ClusterState, NodeState } from '../model/state.ts'
 import type { ErrorCode } from './catalogue.ts'
 
 /** What a code means in some states. A row applies if all its conditions match. The first row that applies is used. */

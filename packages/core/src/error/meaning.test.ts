@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { actionText, toAction } from '../advice/action.ts'
-import { clusterStates, nodeStates } from '../lifecycle/state.ts'
+import { actionText, toAction } from '../steps/action.ts'
+import { clusterStates, nodeStates } from '../model/state.ts'
 import { errorCatalogue, isErrorCode, type ErrorCode } from './catalogue.ts'
 import { lifecycleMeanings } from './lifecycle-meanings.ts'
 import { actionsFor, meaningOf, type StatesAtError } from './meaning.ts'

@@ -1,8 +1,8 @@
-import { toAction, type Action } from '../advice/action.ts'
-import { mayBeOperated, openThePorts } from '../advice/operator.ts'
-import type { ClusterState, NodeState } from '../lifecycle/state.ts'
+import { toAction, type Action } from '../steps/action.ts'
+import { mayBeOperated, openThePorts } from './operator.ts'
+import type { ClusterState, NodeState } from '../model/state.ts'
 import { errorCatalogue, isErrorCode, type ErrorCode } from './catalogue.ts'
-import type { ErrorRecord } from './error-record.ts'
+import type { ErrorRecord } from '../model/error-record.ts'
 import { lifecycleMeanings } from './lifecycle-meanings.ts'
 
 /** The state of the cluster when an error occurs, and the state of the node that the error is about, if known. */

@@ -1,4 +1,4 @@
-import { preflight } from '../advice/command.ts'
+import { preflight } from '../steps/command.ts'
 import type { ErrorDefinition } from './error-definition.ts'
 
 /** The errors of a request to a node: network, gRPC, and the services of Restate. */

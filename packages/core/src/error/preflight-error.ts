@@ -1,7 +1,7 @@
-import { toAction, type Action, type ActionText } from '../advice/action.ts'
+import { toAction, type Action, type ActionText } from '../steps/action.ts'
 import { messageOf } from '../words/unknown-values.ts'
 import { errorCatalogue, type ErrorCode } from './catalogue.ts'
-import type { ErrorRecord } from './error-record.ts'
+import type { ErrorRecord } from '../model/error-record.ts'
 
 interface ErrorDetails {
   readonly layers?: readonly string[]

@@ -5,7 +5,7 @@ import { errorRecord, isOutOfReach, PreflightError, toErrorRecord } from '../err
 import { clusterSubject } from '../facts/fact.ts'
 import { deepFreeze } from '../checks/deep-freeze.ts'
 import type { Target } from '../checks/finding.ts'
-import type { Lifecycle } from '../lifecycle/state.ts'
+import type { Lifecycle } from '../model/state.ts'
 import { resolveOptions } from '../checks/option.ts'
 import { messageOf } from '../words/unknown-values.ts'
 import { contextFile, contextFor } from './context.ts'

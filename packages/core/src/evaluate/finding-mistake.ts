@@ -1,4 +1,4 @@
-import { serverTasks } from '../advice/action.ts'
+import { serverTasks } from '../steps/action.ts'
 import type { FindingDetails, FindingDraft } from '../checks/check.ts'
 import { severities } from '../checks/finding.ts'
 import { placeholdersIn, textsIn, type Message } from '../checks/message.ts'

@@ -1,7 +1,7 @@
 import type { FindingDraft } from '../checks/check.ts'
 import type { ErrorRecord } from '../error/index.ts'
 import type { Target } from '../checks/finding.ts'
-import type { Lifecycle } from '../lifecycle/state.ts'
+import type { Lifecycle } from '../model/state.ts'
 import type { Snapshot } from '../snapshot/snapshot.ts'
 
 /** The outcome of one check for one target. */

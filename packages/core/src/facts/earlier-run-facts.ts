@@ -4,8 +4,8 @@
  */
 
 import { builtInFact } from './fact-origin.ts'
-import type { ClusterState, NodeState, Stage } from '../lifecycle/state.ts'
-import type { MetadataChange } from '../metadata/diff/change.ts'
+import type { ClusterState, NodeState, Stage } from '../model/state.ts'
+import type { MetadataChange } from '../model/change.ts'
 import type {
   Deployment,
   EpochMetadata,

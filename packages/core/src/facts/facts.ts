@@ -3,7 +3,7 @@
  * @packageDocumentation
  */
 
-import { briefMetrics } from '../snapshot/brief-metrics.ts'
+import { briefMetrics } from './brief-metrics.ts'
 import { builtInFact, rarely, read, sized } from './fact-origin.ts'
 import {
   type CallProbes,

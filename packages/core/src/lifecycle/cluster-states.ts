@@ -10,7 +10,7 @@ import { serving } from './cluster/serving.ts'
 import { split } from './cluster/split.ts'
 import { unprovisioned } from './cluster/unprovisioned.ts'
 import type { ClusterStateDefinition } from './definition.ts'
-import type { ClusterState, Stage } from './state.ts'
+import type { ClusterState, Stage } from '../model/state.ts'
 import { canFollow } from './transition.ts'
 
 /**

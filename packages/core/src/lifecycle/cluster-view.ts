@@ -10,7 +10,7 @@ import type {
   PartitionTable,
 } from '../model/index.ts'
 import { clusterSubject, type Fact, type FactDefinition } from '../facts/fact.ts'
-import { nodeNames, type NameOf } from '../words/node-names.ts'
+import { nodeNames, type NameOf } from '../snapshot/node-names.ts'
 import { factOf, valueOf, valuesOf, type NodeEntry, type Snapshot } from '../snapshot/snapshot.ts'
 import type { ClusterStateView } from '../model/index.ts'
 import type { LinearizableRead } from '../facts/facts.ts'

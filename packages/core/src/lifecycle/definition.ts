@@ -1,7 +1,7 @@
-import type { ActionText } from '../advice/action.ts'
+import type { ActionText } from '../steps/action.ts'
 import type { NodeEntry } from '../snapshot/snapshot.ts'
 import type { ClusterView } from './cluster-view.ts'
-import type { ClusterState, NodeLifecycle, NodeState, Stage } from './state.ts'
+import type { ClusterState, NodeLifecycle, NodeState, Stage } from '../model/state.ts'
 
 /** The definition of a state: its meaning, its condition, how it ends, and what can follow. */
 export interface StateDefinition<State extends string> {

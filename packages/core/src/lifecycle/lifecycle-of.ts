@@ -1,15 +1,15 @@
-import { draftOf, toAction } from '../advice/action.ts'
+import { draftOf, toAction } from '../steps/action.ts'
 import { keepSafeSteps } from '../advice/safe-steps.ts'
 import { pollingCalls } from '../calls/judge/polling.ts'
 import { derived } from '../facts/derived.ts'
 import { handlerDoubts } from '../outages/handlers.ts'
 import { outagesIn } from '../outages/outages-in.ts'
-import { podsIn, stepsInPods } from '../advice/pod-steps.ts'
+import { podsIn, stepsInPods } from '../checks/pod-steps.ts'
 import type { Snapshot } from '../snapshot/snapshot.ts'
 import { clusterStateTable } from './cluster-states.ts'
 import { viewCluster } from './cluster-view.ts'
 import { nodeStateOf } from './node-states.ts'
-import type { Lifecycle } from './state.ts'
+import type { Lifecycle } from '../model/state.ts'
 import { isSettling, transitionsIn } from './transitions.ts'
 
 /** Derives the state of the cluster and its nodes. Pure. Every snapshot has exactly one state. */

@@ -12,7 +12,7 @@ import { shuttingDown } from './node/shutting-down.ts'
 import { starting } from './node/starting.ts'
 import { unreachable } from './node/unreachable.ts'
 import { zombie } from './node/zombie.ts'
-import type { NodeLifecycle, NodeState, Stage } from './state.ts'
+import type { NodeLifecycle, NodeState, Stage } from '../model/state.ts'
 import { canFollow } from './transition.ts'
 
 /**

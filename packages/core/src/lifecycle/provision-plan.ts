@@ -1,4 +1,4 @@
-import { type Command, commandText, restatectl } from '../advice/command.ts'
+import { type Command, commandText, restatectl } from '../steps/command.ts'
 import { agree, counted } from '../words/words.ts'
 import type { AnsweringNode, ReviewLine } from './review-line.ts'
 

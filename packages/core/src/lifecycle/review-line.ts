@@ -1,4 +1,4 @@
-import type { Action } from '../advice/action.ts'
+import type { Action } from '../steps/action.ts'
 import type { Ident } from '../model/index.ts'
 
 /** The result for one topic. */

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { clusterStateTable } from './cluster-states.ts'
 import { nodeStateTable } from './node-states.ts'
-import { clusterStates, nodeStates, type ClusterState, type NodeState } from './state.ts'
+import { clusterStates, nodeStates, type ClusterState, type NodeState } from '../model/state.ts'
 import { canFollow, stageReached } from './transition.ts'
 
 describe.each([

@@ -1,5 +1,5 @@
 import type { StateDefinition } from './definition.ts'
-import type { Stage } from './state.ts'
+import type { Stage } from '../model/state.ts'
 
 type Table<State extends string> = readonly StateDefinition<State>[]
 

@@ -1,8 +1,8 @@
-import { isDown } from '../error/silence.ts'
+import { isDown } from '../facts/silence.ts'
 import { identOf, secondsSince, type ClusterView } from './cluster-view.ts'
 import type { ClusterJudgement, NodeStates } from './definition.ts'
-import { isArriving } from './states-in.ts'
-import type { ClusterState } from './state.ts'
+import { isArriving } from '../cluster/states-in.ts'
+import type { ClusterState } from '../model/state.ts'
 
 /** A failover after a node hangs takes 13 to 15 s, a bootstrap up to 16 s. Slow machines may need twice as long. */
 const recentSeconds = 60

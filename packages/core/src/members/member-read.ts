@@ -1,5 +1,5 @@
 import { raftMembers, viewWithRaftLeader } from '../cluster/raft.ts'
-import { isDown } from '../error/silence.ts'
+import { isDown } from '../facts/silence.ts'
 import { facts } from '../facts/facts.ts'
 import type { MemberCounters, MemberRead } from '../model/index.ts'
 import { factOf, nodeKey, type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'

@@ -1,7 +1,7 @@
 import { facts } from '../facts/facts.ts'
 import type { Instant, Member, Slowness } from '../model/index.ts'
 import { factOf, type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
-import { nodeNames } from '../words/node-names.ts'
+import { nodeNames } from '../snapshot/node-names.ts'
 import { elapsed } from '../words/quantities.ts'
 import { repeatedElections, type TermReading } from './elections.ts'
 import { type Members, membersOf } from './members.ts'

@@ -6,10 +6,10 @@
 
 import type { EarlierMetadata, EarlierSnapshot, Setback, Witnesses } from '../facts/earlier-run-facts.ts'
 import { facts } from '../facts/facts.ts'
-import { dropExpired, passOnLoss } from '../lifecycle/reported-losses.ts'
+import { dropExpired, passOnLoss } from './reported-losses.ts'
 import { parseEpochKey } from '../model/index.ts'
 import { type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
-import { nodeNames } from '../words/node-names.ts'
+import { nodeNames } from '../snapshot/node-names.ts'
 import { changesOfEdit, valuesByKey, witnessesByKey } from './edits.ts'
 import { cachedVersion, isCachedKey } from './places.ts'
 

@@ -3,7 +3,7 @@
  * @packageDocumentation
  */
 
-import { errorKind, isDown } from '../error/silence.ts'
+import { errorKind, isDown } from '../facts/silence.ts'
 import { derived } from '../facts/derived.ts'
 import type { ServerProcess, Witnesses } from '../facts/earlier-run-facts.ts'
 import { facts } from '../facts/facts.ts'

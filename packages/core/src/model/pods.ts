@@ -1,4 +1,4 @@
-import type { ErrorRecord } from '../error/error-record.ts'
+import type { ErrorRecord } from './error-record.ts'
 import type { Instant } from './scalar.ts'
 
 /** Where a cluster runs in Kubernetes. */

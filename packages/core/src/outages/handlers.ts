@@ -13,7 +13,7 @@ import { derived } from '../facts/derived.ts'
 import { facts } from '../facts/facts.ts'
 import type { CallGroup, FailingCalls } from '../model/index.ts'
 import { nodeKey, type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
-import type { HandlerDoubt, HandlerOutage } from './outage.ts'
+import type { HandlerDoubt, HandlerOutage } from '../model/outage.ts'
 
 /** The handlers whose calls fail, stand still or are slow. Those that have lasted come first, causes before effects, and then the largest. */
 export const handlerOutages = (snapshot: Snapshot): readonly HandlerOutage[] =>

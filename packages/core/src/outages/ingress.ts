@@ -1,9 +1,9 @@
 import { brokenPaths, brokenPathText, hasResults, ingressNodes } from '../cluster/broken-paths.ts'
-import { isDown } from '../error/silence.ts'
+import { isDown } from '../facts/silence.ts'
 import { facts } from '../facts/facts.ts'
-import { nodeNames } from '../words/node-names.ts'
+import { nodeNames } from '../snapshot/node-names.ts'
 import { factOf, type Snapshot, valueOf } from '../snapshot/snapshot.ts'
-import type { IngressOutage, Outage } from './outage.ts'
+import type { IngressOutage, Outage } from '../model/outage.ts'
 import { whyTooOld } from '../versions/too-old.ts'
 
 /** No node accepts calls: none has the role, or those that have it are down. */

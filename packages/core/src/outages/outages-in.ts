@@ -4,9 +4,9 @@
  */
 
 import { facts } from '../facts/facts.ts'
-import type { ClusterState, Lifecycle } from '../lifecycle/state.ts'
+import type { ClusterState, Lifecycle } from '../model/state.ts'
 import { type Snapshot, valueOf } from '../snapshot/snapshot.ts'
-import type { ClusterOutage, HandlerOutage, MetadataOutage, Outage } from './outage.ts'
+import type { ClusterOutage, HandlerOutage, MetadataOutage, Outage } from '../model/outage.ts'
 import { handlerOutages } from './handlers.ts'
 import { missingIngress, refusals, unansweredProbes } from './ingress.ts'
 import { stalledPartitions, unreachedLogs } from './partitions.ts'

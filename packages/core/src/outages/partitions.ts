@@ -1,12 +1,12 @@
-import { closedLogs } from '../cluster/closed-logs.ts'
+import { closedLogs } from '../what-if/closed-logs.ts'
 import { facts } from '../facts/facts.ts'
-import type { Lifecycle } from '../lifecycle/state.ts'
-import { isSilent } from '../lifecycle/states-in.ts'
-import { listNodes, nodeNames } from '../words/node-names.ts'
+import type { Lifecycle } from '../model/state.ts'
+import { isSilent } from '../cluster/states-in.ts'
+import { listNodes, nodeNames } from '../snapshot/node-names.ts'
 import { nodeKey, type Snapshot, valueOf } from '../snapshot/snapshot.ts'
 import { type StoppedPartition, stoppedPartitions, stuckPartitions } from '../cluster/stopped-partitions.ts'
 import { counted } from '../words/words.ts'
-import type { PartitionsOutage } from './outage.ts'
+import type { PartitionsOutage } from '../model/outage.ts'
 
 /** Partitions without a leader that works, or without a log that accepts writes. There is one outage for each reason and leader. */
 export const stalledPartitions = (

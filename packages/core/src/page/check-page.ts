@@ -1,5 +1,5 @@
 import type { Check } from '../checks/check.ts'
-import { checkCostText } from '../facts/cost.ts'
+import { checkCostText } from '../checks/cost.ts'
 import { inSingular } from '../checks/message.ts'
 import { isListOption, type OptionDeclaration } from '../checks/option.ts'
 import { isStandardSchema } from '../checks/standard-schema.ts'

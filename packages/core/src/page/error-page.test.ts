@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { toAction } from '../advice/action.ts'
+import { toAction } from '../steps/action.ts'
 import { errorCatalogue, isErrorCode } from '../error/catalogue.ts'
 import { lifecycleMeanings } from '../error/lifecycle-meanings.ts'
 import { composeErrorPage } from './error-page.ts'

@@ -1,4 +1,4 @@
-import { actionText, toAction, type ActionText } from '../advice/action.ts'
+import { actionText, toAction, type ActionText } from '../steps/action.ts'
 import { errorCatalogue, type ErrorCode } from '../error/catalogue.ts'
 import { lifecycleMeanings, type LifecycleMeaning } from '../error/lifecycle-meanings.ts'
 import { withHeader } from './with-header.ts'

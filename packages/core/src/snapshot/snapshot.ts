@@ -7,7 +7,7 @@ import { errorRecord, PreflightError } from '../error/index.ts'
 import { clusterSubject, type Fact, type FactDefinition, type FactValue } from '../facts/fact.ts'
 import { facts } from '../facts/facts.ts'
 import type { Instant, KubernetesPlace } from '../model/index.ts'
-import { nodeNames } from '../words/node-names.ts'
+import { nodeNames } from './node-names.ts'
 import { isRecord } from '../words/unknown-values.ts'
 import { recordingDefect } from './snapshot-shape.ts'
 

@@ -4,7 +4,7 @@
  */
 
 import { raftMembers } from '../cluster/raft.ts'
-import { roleReadiness } from '../cluster/role-readiness.ts'
+import { roleReadiness } from './role-readiness.ts'
 import type { Fact } from '../facts/fact.ts'
 import { settlingSeconds } from '../lifecycle/cluster-view.ts'
 import type { Ident, Role } from '../model/index.ts'

@@ -1,5 +1,5 @@
 import { freshness, freshViews } from '../cluster/fresh-views.ts'
-import { isSilent } from '../lifecycle/states-in.ts'
+import { isSilent } from '../cluster/states-in.ts'
 import { nodeKey } from '../snapshot/snapshot.ts'
 import type { ClusterParts } from './parts-of.ts'
 

@@ -1,8 +1,8 @@
-import { type Action, toAction } from '../advice/action.ts'
-import { preflight, restatectl } from '../advice/command.ts'
+import { type Action, toAction } from '../steps/action.ts'
+import { preflight, restatectl } from '../steps/command.ts'
 import { freezeReason, type RegisteredNode } from '../model/index.ts'
 import { nodeKey } from '../snapshot/snapshot.ts'
-import type { NameOf } from '../words/node-names.ts'
+import type { NameOf } from '../snapshot/node-names.ts'
 import { agree, firstOf, list } from '../words/words.ts'
 import type { ClusterParts } from './parts-of.ts'
 

@@ -1,4 +1,4 @@
-import { logServerStatusOf, roleReadiness } from '../cluster/role-readiness.ts'
+import { logServerStatusOf, roleReadiness } from './role-readiness.ts'
 import type { Loglet, NodesConfiguration } from '../model/index.ts'
 import { type QuorumState, sealMajority, writeQuorum } from '../cluster/quorum.ts'
 import { agree } from '../words/words.ts'

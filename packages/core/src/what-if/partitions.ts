@@ -1,4 +1,4 @@
-import { logServerStatusOf, roleReadiness } from '../cluster/role-readiness.ts'
+import { logServerStatusOf, roleReadiness } from './role-readiness.ts'
 import { logWithId } from '../facts/derived.ts'
 import { freshness, freshViews } from '../cluster/fresh-views.ts'
 import { leadersOf } from '../cluster/leaders.ts'

@@ -1,9 +1,9 @@
 import { disputesIn } from '../cluster/disputes.ts'
-import type { ErrorRecord } from '../error/error-record.ts'
+import type { ErrorRecord } from '../model/error-record.ts'
 import { clusterSubject, type UnavailableFact } from '../facts/fact.ts'
-import { isGatewayFailure } from '../error/silence.ts'
+import { isGatewayFailure } from '../facts/silence.ts'
 import { facts } from '../facts/facts.ts'
-import type { Lifecycle } from '../lifecycle/state.ts'
+import type { Lifecycle } from '../model/state.ts'
 import type {
   ClusterStateView,
   LogletTails,
@@ -15,7 +15,7 @@ import type {
   PartitionTable,
   U64,
 } from '../model/index.ts'
-import { type NameOf, nodeNames } from '../words/node-names.ts'
+import { type NameOf, nodeNames } from '../snapshot/node-names.ts'
 import { factOf, type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
 import type { NodeReports } from './readiness.ts'
 import { membersIn } from '../members/weakness.ts'

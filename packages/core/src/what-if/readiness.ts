@@ -1,8 +1,8 @@
 import type { Dispute } from '../cluster/disputes.ts'
-import { readinessInRole } from '../cluster/role-readiness.ts'
-import { isHostSilent, isSilence } from '../error/silence.ts'
+import { readinessInRole } from './role-readiness.ts'
+import { isHostSilent, isSilence } from '../facts/silence.ts'
 import type { Fact } from '../facts/fact.ts'
-import type { Lifecycle } from '../lifecycle/state.ts'
+import type { Lifecycle } from '../model/state.ts'
 import { freshness, freshViews } from '../cluster/fresh-views.ts'
 import type {
   ClusterStateView,

@@ -1,5 +1,5 @@
-import { preflight, restatectl } from '../advice/command.ts'
-import { type Action, toAction } from '../advice/action.ts'
+import { preflight, restatectl } from '../steps/command.ts'
+import { type Action, toAction } from '../steps/action.ts'
 import { logWithId } from '../facts/derived.ts'
 import type { RegisteredNode, ReplicationProperty } from '../model/index.ts'
 import { canStoreLogs, isActiveWorker } from '../cluster/quorum.ts'

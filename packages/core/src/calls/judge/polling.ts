@@ -1,6 +1,6 @@
 import { facts } from '../../facts/facts.ts'
 import type { FailingCalls } from '../../model/index.ts'
-import { handlerHistory, isUsualPolling } from '../../outages/history.ts'
+import { handlerHistory, isUsualPolling } from '../history.ts'
 import { type Snapshot, valueOf } from '../../snapshot/snapshot.ts'
 import { handlerKey } from '../handler-key.ts'
 import { type CodeUnderTest, releasesIn } from './code-under-test.ts'

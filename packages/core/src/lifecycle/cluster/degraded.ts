@@ -1,13 +1,13 @@
 import { isLeaving } from '../../what-if/kept-out.ts'
-import { preflight } from '../../advice/command.ts'
+import { preflight } from '../../steps/command.ts'
 import { counted } from '../../words/words.ts'
-import { type ActionDraft, type ActionText, draftOf } from '../../advice/action.ts'
-import type { Outage } from '../../outages/outage.ts'
+import { type ActionDraft, type ActionText, draftOf } from '../../steps/action.ts'
+import type { Outage } from '../../model/outage.ts'
 import { outagesIn } from '../../outages/outages-in.ts'
 import { factOfNode, nodeAt, type ClusterView } from '../cluster-view.ts'
 import type { ClusterStateDefinition } from '../definition.ts'
 import { nodeStateTable, wasNotAsked } from '../node-states.ts'
-import type { NodeState } from '../state.ts'
+import type { NodeState } from '../../model/state.ts'
 import { missingParts, silentAdmins, unknownLeaders, type SilentAdmin } from './bootstrap.ts'
 
 export const degraded: ClusterStateDefinition = {

@@ -1,8 +1,8 @@
 import { agree } from '../../words/words.ts'
 import { identOf, secondsSince, settlingSeconds, type ClusterView } from '../cluster-view.ts'
 import type { ClusterStateDefinition } from '../definition.ts'
-import { isArriving, keysIn } from '../states-in.ts'
-import { listNodes } from '../../words/node-names.ts'
+import { isArriving, keysIn } from '../../cluster/states-in.ts'
+import { listNodes } from '../../snapshot/node-names.ts'
 
 export const forming: ClusterStateDefinition = {
   state: 'forming',

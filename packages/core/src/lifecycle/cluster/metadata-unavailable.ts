@@ -1,6 +1,6 @@
-import type { ActionDraft } from '../../advice/action.ts'
+import type { ActionDraft } from '../../steps/action.ts'
 import { raftMembers } from '../../cluster/raft.ts'
-import { isGatewayFailure, isHostSilent } from '../../error/silence.ts'
+import { isGatewayFailure, isHostSilent } from '../../facts/silence.ts'
 import type { UnavailableFact } from '../../facts/fact.ts'
 import { hasExternalMetadataStore } from '../../metadata/metadata-store.ts'
 import { isMetadataMember, plainAddress } from '../../model/index.ts'
@@ -9,7 +9,7 @@ import { factOfNode, identOf, nodeAt, type ClusterView } from '../cluster-view.t
 import type { ClusterStateDefinition, NodeStates } from '../definition.ts'
 import { movedNodes, type MovedNode } from '../moved-nodes.ts'
 import { wasNotAsked } from '../node-states.ts'
-import { isSilent } from '../states-in.ts'
+import { isSilent } from '../../cluster/states-in.ts'
 
 export const metadataUnavailable: ClusterStateDefinition = {
   state: 'metadata-unavailable',

@@ -1,5 +1,5 @@
-import { kubectl } from '../../advice/command.ts'
-import { failingPods, podsIn, stepsForFailingPods } from '../../advice/pod-steps.ts'
+import { kubectl } from '../../steps/command.ts'
+import { failingPods, podsIn, stepsForFailingPods } from '../../checks/pod-steps.ts'
 import { isWithoutNodes } from '../../evaluate/scope.ts'
 import { identOf } from '../cluster-view.ts'
 import type { ClusterStateDefinition } from '../definition.ts'

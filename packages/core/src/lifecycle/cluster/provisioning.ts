@@ -1,5 +1,5 @@
-import { restatectl } from '../../advice/command.ts'
-import type { ActionText } from '../../advice/action.ts'
+import { restatectl } from '../../steps/command.ts'
+import type { ActionText } from '../../steps/action.ts'
 import { cachedVersion } from '../../metadata/places.ts'
 import { identOf, type ClusterView } from '../cluster-view.ts'
 import type { ClusterStateDefinition } from '../definition.ts'

@@ -1,6 +1,6 @@
-import { preflight, restatectl } from '../../advice/command.ts'
+import { preflight, restatectl } from '../../steps/command.ts'
 import { counted } from '../../words/words.ts'
-import type { ActionDraft } from '../../advice/action.ts'
+import type { ActionDraft } from '../../steps/action.ts'
 import { plainAddress, type RegisteredNode } from '../../model/index.ts'
 import { nodeKey } from '../../snapshot/snapshot.ts'
 import { isLeaving } from '../../what-if/kept-out.ts'

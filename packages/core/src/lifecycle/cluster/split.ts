@@ -1,4 +1,4 @@
-import { preflight } from '../../advice/command.ts'
+import { preflight } from '../../steps/command.ts'
 import { identOf, type ClusterView } from '../cluster-view.ts'
 import type { ClusterStateDefinition } from '../definition.ts'
 

@@ -1,8 +1,8 @@
 import { agree } from '../../words/words.ts'
 import type { ClusterStateDefinition } from '../definition.ts'
 import { reviewProvisioning } from '../provision-review.ts'
-import { isSilent, keysIn } from '../states-in.ts'
-import { listNodes } from '../../words/node-names.ts'
+import { isSilent, keysIn } from '../../cluster/states-in.ts'
+import { listNodes } from '../../snapshot/node-names.ts'
 
 export const unprovisioned: ClusterStateDefinition = {
   state: 'unprovisioned',

@@ -1,4 +1,4 @@
-import { errorKind } from '../../error/silence.ts'
+import { errorKind } from '../../facts/silence.ts'
 import { factOfNode } from '../cluster-view.ts'
 import type { NodeStateDefinition } from '../definition.ts'
 

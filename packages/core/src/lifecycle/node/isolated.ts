@@ -1,5 +1,5 @@
 import { majority } from '../../cluster/quorum.ts'
-import { isDown, isGatewayFailure } from '../../error/silence.ts'
+import { isDown, isGatewayFailure } from '../../facts/silence.ts'
 import { isMetadataMember } from '../../model/index.ts'
 import { type NodeEntry, nodeKey } from '../../snapshot/snapshot.ts'
 import { identOf, type ClusterView } from '../cluster-view.ts'

@@ -1,4 +1,4 @@
-import { errorKind } from '../../error/silence.ts'
+import { errorKind } from '../../facts/silence.ts'
 import { factOfNode, outOfReach } from '../cluster-view.ts'
 import type { NodeStateDefinition } from '../definition.ts'
 

@@ -2,7 +2,7 @@ import type { NodeEntry } from '../../snapshot/snapshot.ts'
 import { identOf, type ClusterView } from '../cluster-view.ts'
 import type { NodeStateDefinition } from '../definition.ts'
 import { whyOutdated } from './outdated.ts'
-import { listNodes } from '../../words/node-names.ts'
+import { listNodes } from '../../snapshot/node-names.ts'
 
 /** Failure detectors need up to 6 s to notice that a node is back. This limit leaves a large margin. */
 const rejoinGraceSeconds = 30

@@ -1,4 +1,4 @@
-import type { NameOf } from '../../words/node-names.ts'
+import type { NameOf } from '../../snapshot/node-names.ts'
 import {
   type EpochMetadata,
   formatNodeId,
@@ -6,7 +6,7 @@ import {
   type Json,
   type ReplicaSetConfiguration,
 } from '../../model/index.ts'
-import { changesOf, type MetadataChange } from './change.ts'
+import { changesOf, type MetadataChange } from '../../model/change.ts'
 
 /** pp_epoch_N: the leader of a partition, its replica set, and the settings of operators. */
 export const diffEpoch = (

@@ -1,4 +1,4 @@
-import type { NameOf } from '../../words/node-names.ts'
+import type { NameOf } from '../../snapshot/node-names.ts'
 import { counted } from '../../words/words.ts'
 import {
   formatNodeId,
@@ -10,7 +10,7 @@ import {
   type Logs,
   type Segment,
 } from '../../model/index.ts'
-import { changesOf, sideBySide, type ChangeSubject, type MetadataChange } from './change.ts'
+import { changesOf, sideBySide, type ChangeSubject, type MetadataChange } from '../../model/change.ts'
 
 /** bifrost_config by log and segment. */
 export const diffLogs = (

@@ -1,6 +1,6 @@
 import { nodeKey } from '../../snapshot/snapshot.ts'
 import { formatNodeId, type NodesConfiguration, type RegisteredNode } from '../../model/index.ts'
-import { changesOf, sideBySide, type MetadataChange, type Property } from './change.ts'
+import { changesOf, sideBySide, type MetadataChange, type Property } from '../../model/change.ts'
 
 /** nodes_config by node: added, removed and changed nodes. */
 export const diffNodes = (

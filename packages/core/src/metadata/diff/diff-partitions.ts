@@ -1,5 +1,5 @@
 import { formatReplication, type Partition, type PartitionTable } from '../../model/index.ts'
-import { changesOf, sideBySide, type MetadataChange } from './change.ts'
+import { changesOf, sideBySide, type MetadataChange } from '../../model/change.ts'
 
 /** partition_table by partition. */
 export const diffPartitions = (

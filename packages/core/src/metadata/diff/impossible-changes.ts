@@ -12,9 +12,9 @@ import {
   type RegisteredNode,
   type Segment,
 } from '../../model/index.ts'
-import type { NameOf } from '../../words/node-names.ts'
+import type { NameOf } from '../../snapshot/node-names.ts'
 import type { MetadataObject } from '../content.ts'
-import type { MetadataChange } from './change.ts'
+import type { MetadataChange } from '../../model/change.ts'
 import { diffEpoch } from './diff-epoch.ts'
 import { diffLogs } from './diff-logs.ts'
 import { diffNodes } from './diff-nodes.ts'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { errorRecord } from '../error/index.ts'
-import { actionsFor } from '../error/meaning.ts'
+import { errorRecord } from './index.ts'
+import { actionsFor } from './meaning.ts'
 
 it.each([
   ['RP2103', 'http://restate-cluster:5122', true],

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { defineCheck } from '../checks/check.ts'
-import { defineFact } from '../checks/collector.ts'
+import { defineCheck } from './check.ts'
+import { defineFact } from './collector.ts'
 import { checkCostText, costOf, requestsOf, typicalSize } from './cost.ts'
-import { facts } from './facts.ts'
+import { facts } from '../facts/facts.ts'
 import { foundationFacts } from '../snapshot/snapshot.ts'
 
 const check = (...needs: readonly (keyof typeof facts)[]) =>

@@ -3,8 +3,8 @@
  * @packageDocumentation
  */
 
-import { type Action, type ActionDraft, commandOf, type ServerTask, toAction } from './action.ts'
-import { type Command, kubectl } from './command.ts'
+import { type Action, type ActionDraft, commandOf, type ServerTask, toAction } from '../steps/action.ts'
+import { type Command, kubectl } from '../steps/command.ts'
 import { facts } from '../facts/facts.ts'
 import type { PodView } from '../model/pods.ts'
 import { dayMs } from '../words/quantities.ts'

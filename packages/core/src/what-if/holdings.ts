@@ -1,6 +1,6 @@
 import { isMetadataMember, type Loglet, type RegisteredNode } from '../model/index.ts'
-import type { ClusterParts } from '../what-if/parts-of.ts'
-import { isActiveWorker } from './quorum.ts'
+import type { ClusterParts } from './parts-of.ts'
+import { isActiveWorker } from '../cluster/quorum.ts'
 
 /** What some nodes have, or can still get. */
 export interface Holdings {

@@ -1,10 +1,10 @@
 import { logServerReadiness } from './role-readiness.ts'
 import { facts } from '../facts/facts.ts'
-import type { Lifecycle } from '../lifecycle/state.ts'
+import type { Lifecycle } from '../model/state.ts'
 import type { Log } from '../model/index.ts'
-import { writeQuorum } from './quorum.ts'
+import { writeQuorum } from '../cluster/quorum.ts'
 import { factOf, nodeKey, valueOf, type Snapshot } from '../snapshot/snapshot.ts'
-import { segmentAfter } from '../what-if/next-segment.ts'
+import { segmentAfter } from './next-segment.ts'
 
 /** IDs of logs that cannot be written to, whatever the state of nodes that were not asked. */
 export const closedLogs = (snapshot: Snapshot, { nodes }: Pick<Lifecycle, 'nodes'>): readonly number[] => {

@@ -1,4 +1,4 @@
-import { thresholds } from '../calls/judge/thresholds.ts'
+import { thresholds } from './judge/thresholds.ts'
 import { durationSteps, type FailingCalls, type HandlerOutcomes } from '../model/index.ts'
 
 /** How a handler did before, on all deployments, as far as Restate retains its calls. */

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
 import { commandOf, toAction } from './action.ts'
 import { commandText, restatectl } from './command.ts'
-import { nodeNames } from '../words/node-names.ts'
+import { nodeNames } from '../snapshot/node-names.ts'
 import { renderMessage } from '../checks/render-message.ts'
 
 describe('a command', () => {

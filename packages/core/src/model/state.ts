@@ -1,6 +1,6 @@
-import type { Action } from '../advice/action.ts'
-import type { FailingCalls } from '../model/services.ts'
-import type { HandlerDoubt, Outage } from '../outages/outage.ts'
+import type { Action } from '../steps/action.ts'
+import type { FailingCalls } from './services.ts'
+import type { HandlerDoubt, Outage } from './outage.ts'
 
 /** The states of a node. */
 export const nodeStates = [

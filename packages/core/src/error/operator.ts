@@ -4,8 +4,8 @@
  */
 
 import type { OperatorResource } from '../model/pods.ts'
-import type { ActionDraft } from './action.ts'
-import { kubectl } from './command.ts'
+import type { ActionDraft } from '../steps/action.ts'
+import { kubectl } from '../steps/command.ts'
 
 /** What identifies a resource of the operator. */
 export type ResourceName = Pick<OperatorResource, 'kind' | 'name' | 'namespace'>

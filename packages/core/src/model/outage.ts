@@ -1,5 +1,5 @@
-import type { CallState } from '../model/call-groups.ts'
-import type { CallPosition } from '../model/call-position.ts'
+import type { CallState } from './call-groups.ts'
+import type { CallPosition } from './call-position.ts'
 import type { BrokenPath } from './broken-path.ts'
 
 /** Something that does not work for callers. It is derived from what was seen, and does not need a known cause. */

@@ -1,8 +1,8 @@
-import type { Fact } from '../facts/fact.ts'
+import type { Fact } from './fact.ts'
 import type { Ident } from '../model/index.ts'
-import { errorCatalogue, isErrorCode } from './catalogue.ts'
-import type { ErrorDefinition, ErrorKind } from './error-definition.ts'
-import type { ErrorRecord } from './error-record.ts'
+import { errorCatalogue, isErrorCode } from '../error/catalogue.ts'
+import type { ErrorDefinition, ErrorKind } from '../error/error-definition.ts'
+import type { ErrorRecord } from '../model/error-record.ts'
 
 type Coded = Pick<ErrorRecord, 'code'>
 

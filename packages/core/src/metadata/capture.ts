@@ -6,9 +6,9 @@
 import { errorRecord } from '../error/index.ts'
 import { clusterSubject, type Fact, type FactDefinition } from '../facts/fact.ts'
 import { facts } from '../facts/facts.ts'
-import { keysOf } from '../metadata/places.ts'
-import { valueOf, type CaptureNote, type Recording, type Snapshot } from './snapshot.ts'
-import { withFacts } from './with-facts.ts'
+import { keysOf } from './places.ts'
+import { valueOf, type CaptureNote, type Recording, type Snapshot } from '../snapshot/snapshot.ts'
+import { withFacts } from '../snapshot/with-facts.ts'
 
 /**
  * The facts that a capture reads. Earlier snapshots and waivers are not part of the cluster, so they are excluded.

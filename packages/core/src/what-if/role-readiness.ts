@@ -3,13 +3,13 @@
  * @packageDocumentation
  */
 
-import { isOutOfReach } from '../error/error-record.ts'
-import { isSilence } from '../error/silence.ts'
+import { isOutOfReach } from '../model/error-record.ts'
+import { isSilence } from '../facts/silence.ts'
 import type { Fact } from '../facts/fact.ts'
-import { isArriving } from '../lifecycle/states-in.ts'
-import type { NodeState } from '../lifecycle/state.ts'
+import { isArriving } from '../cluster/states-in.ts'
+import type { NodeState } from '../model/state.ts'
 import type { Ident, RoleStatus } from '../model/index.ts'
-import type { Readiness } from '../what-if/component.ts'
+import type { Readiness } from './component.ts'
 
 /** Whether a log server can store records. With `unknown`, a quorum that depends on it is neither reached nor missed. */
 export const logServerReadiness = (ident: Fact<Ident>, state: NodeState | undefined): Readiness =>

@@ -5,7 +5,7 @@
 
 import { derived } from '../facts/derived.ts'
 import { compareText } from '../checks/finding.ts'
-import { list } from './words.ts'
+import { list } from '../words/words.ts'
 
 /** `n1 (N2)`. The name and the ID are both shown, because the node named n1 need not be N1. */
 export const nodeName = ({ id, name }: { readonly id: string; readonly name: string | null }): string =>

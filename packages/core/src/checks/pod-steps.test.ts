@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { type ActionDraft, actionText } from './action.ts'
-import { restatectl } from './command.ts'
+import { type ActionDraft, actionText } from '../steps/action.ts'
+import { restatectl } from '../steps/command.ts'
 import type { PodView } from '../model/pods.ts'
-import { nodeNames } from '../words/node-names.ts'
-import { renderMessage } from '../checks/render-message.ts'
+import { nodeNames } from '../snapshot/node-names.ts'
+import { renderMessage } from './render-message.ts'
 
 const podsWith = (...statuses: readonly string[]): readonly PodView[] =>
   statuses.map((status, index) => ({

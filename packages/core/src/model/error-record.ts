@@ -1,4 +1,4 @@
-import type { Action } from '../advice/action.ts'
+import type { Action } from '../steps/action.ts'
 
 /**
  * An error as a value in facts, reports and files. `layers` starts with the outermost layer, for example

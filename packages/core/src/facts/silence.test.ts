@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { errorCatalogue } from './catalogue.ts'
-import { errorRecord } from './preflight-error.ts'
+import { errorCatalogue } from '../error/catalogue.ts'
+import { errorRecord } from '../error/preflight-error.ts'
 import { isDown, isHostSilent, isSilence } from './silence.ts'
 
 describe('a node whose identity could not be read', () => {

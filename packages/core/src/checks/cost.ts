@@ -3,11 +3,11 @@
  * @packageDocumentation
  */
 
-import type { Check } from '../checks/check.ts'
-import { collectorsOf } from '../checks/plugin.ts'
-import type { FactDefinition } from './fact.ts'
-import type { ClusterSize, SharedRequest } from './fact-origin.ts'
-import { originOf, withSources } from './host-facts.ts'
+import type { Check } from './check.ts'
+import { collectorsOf } from './plugin.ts'
+import type { FactDefinition } from '../facts/fact.ts'
+import type { ClusterSize, SharedRequest } from '../facts/fact-origin.ts'
+import { originOf, withSources } from '../facts/host-facts.ts'
 import { bytesText } from '../words/quantities.ts'
 import { foundationFacts } from '../snapshot/snapshot.ts'
 import { agree, counted, list } from '../words/words.ts'
