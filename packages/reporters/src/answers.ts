@@ -1,7 +1,7 @@
 import type { Action, Answer } from '@restate-preflight/core'
 import type { Instant } from '@restate-preflight/core/model'
 import type { CiResult } from './ci.ts'
-import type { Tone } from './pretty/style.ts'
+import type { Tone } from './screen/style.ts'
 
 export const answers: Readonly<Record<Answer, { glyph: string; word: string; tone: Tone }>> = {
   yes: { glyph: '✓', word: 'Yes', tone: 'good' },

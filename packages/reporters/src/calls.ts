@@ -3,7 +3,7 @@ import { capitalized, elapsed, handlerKey, positionText, withSeparators } from '
 import type { CallsAt, CallsReport, HandlerTraffic, TrafficReport } from '@restate-preflight/engine'
 import { callCells } from './call-cells.ts'
 import { clusterLine } from './cluster-line.ts'
-import { hanging, listed, wrap } from './pretty/layout.ts'
+import { hanging, listed, wrap } from './screen/layout.ts'
 import {
   beside,
   type Block,
@@ -13,9 +13,9 @@ import {
   stepsBlock,
   textWidth,
   title,
-} from './pretty/page.ts'
-import { printable } from './pretty/printable.ts'
-import { type Column, fittingTable, tableLines } from './pretty/table.ts'
+} from './screen/page.ts'
+import { printable } from './printable.ts'
+import { type Column, fittingTable, tableLines } from './screen/table.ts'
 import { reasoningTexts } from './reasoning-text.ts'
 import type { ReporterOptions } from './reporter.ts'
 

@@ -2,7 +2,7 @@ import { counted, type Finding } from '@restate-preflight/core'
 import { isCounted, isHiddenByWaiver, minuteOf } from '@restate-preflight/core/host'
 import { type AuditChange, compare, differenceText, type Report } from '@restate-preflight/engine'
 import { namesOf } from './node-names.ts'
-import type { Tone } from './pretty/style.ts'
+import type { Tone } from './screen/style.ts'
 
 /** The heading of a list of changes, or the sentence that there are none. */
 export const changesTitle = ({ since, listed }: NonNullable<Report['changes']>): string =>

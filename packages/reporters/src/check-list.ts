@@ -1,8 +1,8 @@
 import { counted, type Severity } from '@restate-preflight/core'
 import { pluginOf } from '@restate-preflight/core/host'
-import { hanging, padEnd, wrap } from './pretty/layout.ts'
-import { joinBlocks, pageOf } from './pretty/page.ts'
-import { printable } from './pretty/printable.ts'
+import { hanging, padEnd, wrap } from './screen/layout.ts'
+import { joinBlocks, pageOf } from './screen/page.ts'
+import { printable } from './printable.ts'
 import type { ReporterOptions } from './reporter.ts'
 
 interface ListedCheck {

@@ -8,7 +8,7 @@ import { handlerKey } from '@restate-preflight/core/host'
 import { plainStepParts, stepParts } from './finding-text.ts'
 import { messageWithSteps, workflowCommandOf } from './github.ts'
 import { inline, listItem, table } from './markdown/escape.ts'
-import { printable } from './pretty/printable.ts'
+import { printable } from './printable.ts'
 import { element, escapeXml } from './xml.ts'
 
 export interface CiResult {

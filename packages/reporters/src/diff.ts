@@ -6,9 +6,9 @@ import {
   type DiffReport,
 } from '@restate-preflight/engine'
 import { namesOf } from './node-names.ts'
-import { hanging, wrap } from './pretty/layout.ts'
-import { joinBlocks, pageOf, type Block, type Page } from './pretty/page.ts'
-import { printable } from './pretty/printable.ts'
+import { hanging, wrap } from './screen/layout.ts'
+import { joinBlocks, pageOf, type Block, type Page } from './screen/page.ts'
+import { printable } from './printable.ts'
 import type { ReporterOptions } from './reporter.ts'
 
 /** The differences for people: by area, with one line each. */

@@ -1,8 +1,8 @@
 import { json } from './json.ts'
 import type { AllClustersReporter, Reporter } from './reporter.ts'
 
-export { wrap } from './pretty/layout.ts'
-export { printable } from './pretty/printable.ts'
+export { wrap } from './screen/layout.ts'
+export { printable } from './printable.ts'
 export { jsonLine } from './json.ts'
 export { json }
 

@@ -1,7 +1,7 @@
 import { bytesText, meanText } from '@restate-preflight/core/helpers'
 import type { Member } from '@restate-preflight/core/model'
-import type { ScreenMark } from './pretty/page.ts'
-import { type Column, none } from './pretty/table.ts'
+import type { ScreenMark } from './screen/page.ts'
+import { type Column, none } from './screen/table.ts'
 
 /** The mark of each state of a member. */
 export const memberMarks: Readonly<Record<Member['state'], Pick<ScreenMark, 'glyph' | 'tone'>>> = {

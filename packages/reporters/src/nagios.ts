@@ -3,7 +3,7 @@ import { counted, severities } from '@restate-preflight/core'
 import type { Report, Verdict } from '@restate-preflight/engine'
 import { headlineForPrograms } from './summary/headline.ts'
 import { targetText } from './phrases.ts'
-import { printable } from './pretty/printable.ts'
+import { printable } from './printable.ts'
 import type { Reporter } from './reporter.ts'
 import { countedFirst, standingText } from './standing.ts'
 

@@ -7,7 +7,7 @@ export { answerForCi, answers } from './answers.ts'
 export { clipped } from './clipped.ts'
 export { clusterLine } from './cluster-line.ts'
 export { namesOf } from './node-names.ts'
-export { hanging, padEnd, visibleWidth, wrap } from './pretty/layout.ts'
+export { hanging, padEnd, visibleWidth, wrap } from './screen/layout.ts'
 export {
   beside,
   type Block,
@@ -19,6 +19,6 @@ export {
   stepsBlock,
   textWidth,
   title,
-} from './pretty/page.ts'
-export { printable } from './pretty/printable.ts'
+} from './screen/page.ts'
+export { printable } from './printable.ts'
 export { reasoningTexts } from './reasoning-text.ts'

@@ -1,7 +1,7 @@
 import type { Grade, Report, Verdict } from '@restate-preflight/engine'
 import { agree, type Target } from '@restate-preflight/core'
 import { namesIn } from './node-names.ts'
-import { listed } from './pretty/layout.ts'
+import { listed } from './screen/layout.ts'
 
 /** The name in the configuration, because many clusters keep Restate's default name. Otherwise the cluster's own name, or its address. */
 export const clusterTitle = ({ cluster, run }: Pick<Report, 'cluster' | 'run'>): string => {

@@ -1,5 +1,5 @@
 import type { MetadataServerReport, MetadataServiceReport } from '@restate-preflight/engine'
-import { none } from './pretty/table.ts'
+import { none } from './screen/table.ts'
 
 /** The leader of the metadata store, and whether a majority agrees, as separate parts. */
 export const quorumTexts = ({

@@ -1,8 +1,8 @@
 import type { Finding } from '@restate-preflight/core'
 import { compareSeverity, isCounted } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
-import { severityMarks } from './pretty/marks.ts'
-import type { ScreenMark } from './pretty/page.ts'
+import { severityMarks } from './screen/marks.ts'
+import type { ScreenMark } from './screen/page.ts'
 
 /** A status report has no findings. */
 export type WithFindings = Partial<Pick<Report, 'checks' | 'findings'>>

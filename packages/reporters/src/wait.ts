@@ -2,9 +2,9 @@ import { counted } from '@restate-preflight/core'
 import { secondsText } from '@restate-preflight/core/host'
 import type { WaitReport, WaitStep } from '@restate-preflight/engine'
 import { namesOf } from './node-names.ts'
-import { hanging, listed, wrap, wrapParts } from './pretty/layout.ts'
-import { joinBlocks, pageOf, stepsBlock, type Block, type Page } from './pretty/page.ts'
-import { printable } from './pretty/printable.ts'
+import { hanging, listed, wrap, wrapParts } from './screen/layout.ts'
+import { joinBlocks, pageOf, stepsBlock, type Block, type Page } from './screen/page.ts'
+import { printable } from './printable.ts'
 import type { ReporterOptions } from './reporter.ts'
 
 /**

@@ -1,6 +1,6 @@
 import { counted } from '@restate-preflight/core'
 import { type PluginReport, pluginsOf, type Report, resultOfCheck } from '@restate-preflight/engine'
-import { resultMarks } from '../pretty/marks.ts'
+import { resultMarks } from '../screen/marks.ts'
 import { suitesOf, type TestCase } from '../test-case.ts'
 import { glyph, html, prose, section, wideTable, type Markup } from './markup.ts'
 

@@ -1,7 +1,7 @@
 import type { Report } from '@restate-preflight/engine'
 import { checkedPlugins, gradeScale } from '../summary/plugin-lines.ts'
 import type { Summary } from '../summary/summary.ts'
-import { printable } from '../pretty/printable.ts'
+import { printable } from '../printable.ts'
 import { glyph, html, type Markup, prose } from './markup.ts'
 
 /** A tile for each plugin with its grade and counts, and the scale of grades. Null if the report has no checks. */

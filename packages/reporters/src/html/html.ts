@@ -1,7 +1,7 @@
 import type { Report } from '@restate-preflight/engine'
 import { summarize, type Summary } from '../summary/summary.ts'
 import { withNamedServers } from '../node-names.ts'
-import { printable } from '../pretty/printable.ts'
+import { printable } from '../printable.ts'
 import type { Reporter } from '../reporter.ts'
 import { checksSection } from './checks.ts'
 import { gapsSection } from './gaps.ts'

@@ -1,7 +1,7 @@
 import type { LogsReport, NodeReport, PartitionsReport, Report } from '@restate-preflight/engine'
 import { counted } from '@restate-preflight/core'
 import { namesOf, sortedByName } from '../node-names.ts'
-import { listed } from '../pretty/layout.ts'
+import { listed } from '../screen/layout.ts'
 import { glyph, html, nodeRows, section, type Markup } from './markup.ts'
 
 const maxRows = 200

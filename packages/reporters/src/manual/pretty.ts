@@ -1,6 +1,6 @@
 import markdownIt, { type Token } from 'markdown-it'
-import { hanging, wrap } from '../pretty/layout.ts'
-import { type Block, joinBlocks, type Page, pageOf, textWidth } from '../pretty/page.ts'
+import { hanging, wrap } from '../screen/layout.ts'
+import { type Block, joinBlocks, type Page, pageOf, textWidth } from '../screen/page.ts'
 import type { ReporterOptions } from '../reporter.ts'
 import { tableBlock } from './table.ts'
 

@@ -1,5 +1,5 @@
-import { hanging, padEnd, visibleWidth, wrap } from '../pretty/layout.ts'
-import type { Block, Page } from '../pretty/page.ts'
+import { hanging, padEnd, visibleWidth, wrap } from '../screen/layout.ts'
+import type { Block, Page } from '../screen/page.ts'
 
 type Row = readonly string[]
 

@@ -1,8 +1,8 @@
 import { changeText, type MetadataChange, type MetadataDiffReport } from '@restate-preflight/engine'
 import { counted, type NameOf, nodeNames } from '@restate-preflight/core'
-import { hanging, wrap, wrapParts } from '../pretty/layout.ts'
-import { joinBlocks, pageOf } from '../pretty/page.ts'
-import { printable } from '../pretty/printable.ts'
+import { hanging, wrap, wrapParts } from '../screen/layout.ts'
+import { joinBlocks, pageOf } from '../screen/page.ts'
+import { printable } from '../printable.ts'
 import type { ReporterOptions } from '../reporter.ts'
 import { readErrorLines, summaryParts } from './get.ts'
 

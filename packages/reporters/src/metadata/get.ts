@@ -9,9 +9,9 @@ import {
 } from '@restate-preflight/core/host'
 import type { MetadataGetReport } from '@restate-preflight/engine'
 import { escapeControls } from '../json.ts'
-import { hanging, wrap, wrapParts } from '../pretty/layout.ts'
-import { joinBlocks, pageOf, stepsBlock, type Block, type Page } from '../pretty/page.ts'
-import { printable } from '../pretty/printable.ts'
+import { hanging, wrap, wrapParts } from '../screen/layout.ts'
+import { joinBlocks, pageOf, stepsBlock, type Block, type Page } from '../screen/page.ts'
+import { printable } from '../printable.ts'
 import type { ReporterOptions } from '../reporter.ts'
 
 /** A key for people: its source and properties, then its body. */

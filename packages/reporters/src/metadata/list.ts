@@ -1,9 +1,9 @@
 import { counted, nodeNames } from '@restate-preflight/core'
 import type { MetadataListReport, MetadataListRow } from '@restate-preflight/engine'
-import { hanging, wrap } from '../pretty/layout.ts'
-import { joinBlocks, pageOf, type ScreenMark } from '../pretty/page.ts'
-import { printable } from '../pretty/printable.ts'
-import { fittingTable, none, tableLines, type Column } from '../pretty/table.ts'
+import { hanging, wrap } from '../screen/layout.ts'
+import { joinBlocks, pageOf, type ScreenMark } from '../screen/page.ts'
+import { printable } from '../printable.ts'
+import { fittingTable, none, tableLines, type Column } from '../screen/table.ts'
 import type { ReporterOptions } from '../reporter.ts'
 import { readErrorLines } from './get.ts'
 

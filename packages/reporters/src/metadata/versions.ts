@@ -8,10 +8,10 @@ import {
   type VersionRelation,
   type VersionRow,
 } from '@restate-preflight/engine'
-import { hanging, wrap, wrapParts } from '../pretty/layout.ts'
-import { joinBlocks, pageOf, type Block, type ScreenMark, type Page } from '../pretty/page.ts'
-import { printable } from '../pretty/printable.ts'
-import { fittingTable, none, tableLines, type Column } from '../pretty/table.ts'
+import { hanging, wrap, wrapParts } from '../screen/layout.ts'
+import { joinBlocks, pageOf, type Block, type ScreenMark, type Page } from '../screen/page.ts'
+import { printable } from '../printable.ts'
+import { fittingTable, none, tableLines, type Column } from '../screen/table.ts'
 import type { ReporterOptions } from '../reporter.ts'
 import { readErrorLines } from './get.ts'
 

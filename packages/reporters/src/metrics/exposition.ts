@@ -1,5 +1,5 @@
 import { compareText } from '@restate-preflight/core'
-import { printable } from '../pretty/printable.ts'
+import { printable } from '../printable.ts'
 import type { AllClustersReporter, Reporter } from '../reporter.ts'
 import { familiesOf } from './families.ts'
 import type { Family, MetricSample } from './family.ts'

@@ -8,10 +8,18 @@ import { shownVerdict } from '../summary/result.ts'
 import { markOf } from '../summary/summary.ts'
 import { isUntroubled, statusMark } from './failures.ts'
 import { sizeOf } from './header.ts'
-import { hanging, padEnd, visibleWidth, wrap } from './layout.ts'
-import { beside, joinBlocks, pageOf, textWidth, type Block, type ScreenMark, type Page } from './page.ts'
+import { hanging, padEnd, visibleWidth, wrap } from '../screen/layout.ts'
+import {
+  beside,
+  joinBlocks,
+  pageOf,
+  textWidth,
+  type Block,
+  type ScreenMark,
+  type Page,
+} from '../screen/page.ts'
 import { pretty } from './pretty.ts'
-import { printable } from './printable.ts'
+import { printable } from '../printable.ts'
 import { statusPretty } from './status.ts'
 
 /** A line for each cluster, worst first, and the reports of those with problems. `verbose` shows all reports. */

@@ -1,8 +1,8 @@
 import { counted } from '@restate-preflight/core'
 import type { Report } from '@restate-preflight/engine'
 import { changesTitle, changeTones } from '../changes.ts'
-import { hanging, padEnd, wrap } from './layout.ts'
-import { type Block, type Page, textWidth } from './page.ts'
+import { hanging, padEnd, wrap } from '../screen/layout.ts'
+import { type Block, type Page, textWidth } from '../screen/page.ts'
 
 const maxChanges = 5
 

@@ -2,9 +2,9 @@ import { counted } from '@restate-preflight/core'
 import { resultOfCheck, type Report } from '@restate-preflight/engine'
 import { checkedPlugins, uncheckedPlugins } from '../summary/plugin-lines.ts'
 import { suitesOf, type TestCase } from '../test-case.ts'
-import { hanging, padEnd, wrap } from './layout.ts'
-import { resultMarks } from './marks.ts'
-import { textWidth, type Block, type Page, type ScreenMark } from './page.ts'
+import { hanging, padEnd, wrap } from '../screen/layout.ts'
+import { resultMarks } from '../screen/marks.ts'
+import { textWidth, type Block, type Page, type ScreenMark } from '../screen/page.ts'
 
 /** A block for each plugin with all its checks (-v). Checks that were skipped for the same reason share a line. */
 export const checkBlocks = (page: Page, report: Report): readonly Block[] => {

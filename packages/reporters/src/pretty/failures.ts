@@ -1,8 +1,8 @@
 import type { StatusReport } from '@restate-preflight/engine'
 import { describeRefusals } from '../summary/reservations.ts'
-import { severityMarks } from './marks.ts'
+import { severityMarks } from '../screen/marks.ts'
 import { stateMarks } from './header.ts'
-import { beside, title, type Block, type ScreenMark, type Page } from './page.ts'
+import { beside, title, type Block, type ScreenMark, type Page } from '../screen/page.ts'
 
 const maxFailures = 5
 

@@ -6,8 +6,8 @@ import { findingTexts, plainStepParts, severityHint } from '../finding-text.ts'
 import { namesIn } from '../node-names.ts'
 import { standingText } from '../standing.ts'
 import type { Summary } from '../summary/summary.ts'
-import { hanging, wrap } from './layout.ts'
-import { severityMarks } from './marks.ts'
+import { hanging, wrap } from '../screen/layout.ts'
+import { severityMarks } from '../screen/marks.ts'
 import {
   beside,
   type Block,
@@ -17,7 +17,7 @@ import {
   mainStepsBlock,
   textWidth,
   title,
-} from './page.ts'
+} from '../screen/page.ts'
 
 /** For each check. Further findings rarely add information. */
 const maxPerCheck = 10

@@ -1,9 +1,9 @@
 import type { Report } from '@restate-preflight/engine'
 import { agree, counted, type ErrorRecord } from '@restate-preflight/core'
 import { capitalized, standingOf } from '@restate-preflight/core/host'
-import { wrap } from './layout.ts'
-import { outcomeMarks } from './marks.ts'
-import { commandBlock, stepsBlock, textWidth, title, type Block, type Page } from './page.ts'
+import { wrap } from '../screen/layout.ts'
+import { outcomeMarks } from '../screen/marks.ts'
+import { commandBlock, stepsBlock, textWidth, title, type Block, type Page } from '../screen/page.ts'
 import { distinctErrors, type Summary } from '../summary/summary.ts'
 import type { Omission } from '../summary/omissions.ts'
 

@@ -1,8 +1,8 @@
 import { type ClusterState, counted } from '@restate-preflight/core'
 import type { StatusReport } from '@restate-preflight/engine'
 import { isBefore } from '@restate-preflight/core/helpers'
-import { wrap, wrapParts } from './layout.ts'
-import { beside, textWidth, title, type Block, type ScreenMark, type Page } from './page.ts'
+import { wrap, wrapParts } from '../screen/layout.ts'
+import { beside, textWidth, title, type Block, type ScreenMark, type Page } from '../screen/page.ts'
 
 /** The result with the size of the cluster on the right, and the impact on callers below. */
 export const headerLines = (

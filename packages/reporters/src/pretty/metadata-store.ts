@@ -7,10 +7,10 @@ import type {
   StatusReport,
 } from '@restate-preflight/engine'
 import { isUnseen } from '../quorum.ts'
-import { hanging, listed, wrap } from './layout.ts'
-import { outcomeMarks } from './marks.ts'
-import type { Block, ScreenMark, Page } from './page.ts'
-import { fittingTable, none, tableLines, type Column } from './table.ts'
+import { hanging, listed, wrap } from '../screen/layout.ts'
+import { outcomeMarks } from '../screen/marks.ts'
+import type { Block, ScreenMark, Page } from '../screen/page.ts'
+import { fittingTable, none, tableLines, type Column } from '../screen/table.ts'
 import { memberColumns, memberMarks } from '../members.ts'
 
 /** The members of the metadata store, if requested or with -v. Then also shows the store as seen by each node. */

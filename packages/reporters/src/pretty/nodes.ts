@@ -1,10 +1,10 @@
 import { isSkipped, nodeName, type NodeState } from '@restate-preflight/core'
 import { ageText } from '@restate-preflight/core/host'
 import type { NodeReport } from '@restate-preflight/engine'
-import { hanging, wrap } from './layout.ts'
-import { outcomeMarks } from './marks.ts'
-import type { Block, ScreenMark, Page } from './page.ts'
-import { fittingTable, none, type Column } from './table.ts'
+import { hanging, wrap } from '../screen/layout.ts'
+import { outcomeMarks } from '../screen/marks.ts'
+import type { Block, ScreenMark, Page } from '../screen/page.ts'
+import { fittingTable, none, type Column } from '../screen/table.ts'
 import { sortedByName } from '../node-names.ts'
 
 /** A row for each node, and below it why it is not serving, and roles with an unusual status. */

@@ -1,6 +1,6 @@
 import type { Summary } from '../summary/summary.ts'
-import { hanging, padEnd, padStart, visibleWidth, wrap, wrapParts } from './layout.ts'
-import { type Block, type Page, textWidth } from './page.ts'
+import { hanging, padEnd, padStart, visibleWidth, wrap, wrapParts } from '../screen/layout.ts'
+import { type Block, type Page, textWidth } from '../screen/page.ts'
 
 /** A line for each plugin with its grade and counts. Those that were not checked for the same reason share a line. */
 export const pluginLines = (page: Page, { plugins, unchecked }: Summary): Block => {

@@ -11,7 +11,7 @@ import { checkBlocks } from './checks.ts'
 import { findingBlocks, noteLines } from './findings.ts'
 import { hiddenText, omissionLines, unknownLines } from './gaps.ts'
 import { headerLines } from './header.ts'
-import { hanging, wrap, wrapParts } from './layout.ts'
+import { hanging, wrap, wrapParts } from '../screen/layout.ts'
 import {
   beside,
   joinBlocks,
@@ -21,9 +21,9 @@ import {
   textWidth,
   type Block,
   type Page,
-} from './page.ts'
+} from '../screen/page.ts'
 import { pluginLines } from './plugins.ts'
-import { printable } from './printable.ts'
+import { printable } from '../printable.ts'
 import { reviewLines } from './review.ts'
 import { waiverNotes } from './waivers.ts'
 

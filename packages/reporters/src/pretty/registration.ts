@@ -1,8 +1,8 @@
 import { nodeName } from '@restate-preflight/core'
 import type { NodeReport } from '@restate-preflight/engine'
-import { outcomeMarks } from './marks.ts'
-import type { Block, Page } from './page.ts'
-import { fittingTable, none, tableLines, type Column } from './table.ts'
+import { outcomeMarks } from '../screen/marks.ts'
+import type { Block, Page } from '../screen/page.ts'
+import { fittingTable, none, tableLines, type Column } from '../screen/table.ts'
 
 /** Details for developers: nodes_config, the cached versions, and the logs of each node. */
 export const registrationLines = (page: Page, nodes: readonly NodeReport[]): Block => {

@@ -1,7 +1,7 @@
 import type { ReviewLine } from '@restate-preflight/core/host'
 import type { StatusReport } from '@restate-preflight/engine'
-import { hanging, padEnd, wrap } from './layout.ts'
-import type { Block, ScreenMark, Page } from './page.ts'
+import { hanging, padEnd, wrap } from '../screen/layout.ts'
+import type { Block, ScreenMark, Page } from '../screen/page.ts'
 
 /** Problems to fix before the cluster is provisioned. With -v, also topics without problems. */
 export const reviewLines = (page: Page, { cluster }: StatusReport): Block => {

@@ -16,8 +16,8 @@ import {
   type StatusReport,
 } from '@restate-preflight/engine'
 import { namesOf } from '../node-names.ts'
-import { hanging, listed, padEnd, wrapParts } from './layout.ts'
-import type { Block, ScreenMark, Page } from './page.ts'
+import { hanging, listed, padEnd, wrapParts } from '../screen/layout.ts'
+import type { Block, ScreenMark, Page } from '../screen/page.ts'
 
 /** A line for each part of `subsystemsOf`. Logs are shown only if some cannot be written to, or with -v. Services are shown only with a problem, because the first lines report that they work. */
 export const subsystemLines = (page: Page, report: StatusReport): Block =>

@@ -1,9 +1,17 @@
 import { counted } from '@restate-preflight/core'
 import type { Report, WaiversReport, WaiverState } from '@restate-preflight/engine'
 import type { ReporterOptions } from '../reporter.ts'
-import { wrap } from './layout.ts'
-import { headline, joinBlocks, labelled, pageOf, type Block, type ScreenMark, type Page } from './page.ts'
-import { printable } from './printable.ts'
+import { wrap } from '../screen/layout.ts'
+import {
+  headline,
+  joinBlocks,
+  labelled,
+  pageOf,
+  type Block,
+  type ScreenMark,
+  type Page,
+} from '../screen/page.ts'
+import { printable } from '../printable.ts'
 
 /** The waivers of a file for people, with their state, reason and expiry date. */
 export const waiversPretty = (original: WaiversReport, options: ReporterOptions = {}): string => {

@@ -1,7 +1,7 @@
 import { type Action, agree, counted, type ErrorRecord, list, nodeName } from '@restate-preflight/core'
 import { capitalized } from '@restate-preflight/core/host'
 import { describeComparison, historyFailureTexts, type Report } from '@restate-preflight/engine'
-import { listed } from '../pretty/layout.ts'
+import { listed } from '../screen/layout.ts'
 import { nodesOutOfReach } from './plugin-lines.ts'
 
 /** Something that the user has asked for, and that the run has not done or not counted. */

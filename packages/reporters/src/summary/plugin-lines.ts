@@ -9,7 +9,7 @@ import {
   type Report,
 } from '@restate-preflight/engine'
 import { isCounted, loweringGrade, pluginOf } from '@restate-preflight/core/host'
-import type { ScreenMark } from '../pretty/page.ts'
+import type { ScreenMark } from '../screen/page.ts'
 import { namesIn } from '../node-names.ts'
 import { firstOf } from '@restate-preflight/core/helpers'
 import { parseSkipCause } from '../skip-causes.ts'

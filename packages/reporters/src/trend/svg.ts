@@ -1,5 +1,5 @@
 import type { TrendReport, TrendSeries } from '@restate-preflight/engine'
-import { printable } from '../pretty/printable.ts'
+import { printable } from '../printable.ts'
 import { timeOf } from '../time-of.ts'
 import { element, escapeXml } from '../xml.ts'
 import { quantity } from './quantity.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { json } from '../json.ts'
+import { json } from './json.ts'
 import { printable } from './printable.ts'
 
 describe('printable', () => {
