@@ -2,7 +2,7 @@ import { existsSync, realpathSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { severities } from '@restate-preflight/core'
 import { isRecord } from '@restate-preflight/core/host'
-import type { Path } from './validation/mistake.ts'
+import type { Path } from './mistake.ts'
 import { formatPath, type Place } from './validation/refusal.ts'
 
 /** The settings of one file, without those that it imports. */

@@ -40,7 +40,7 @@ export {
 export { readInstant } from './waivers/instant.ts'
 export { formatPath, refusalOf, shortPath } from './validation/refusal.ts'
 export { checkMistakes, validateChecks } from './validate-checks.ts'
-export { type Mistake } from './validation/mistake.ts'
+export { type Mistake } from './mistake.ts'
 export { outputMistakes, validateOutput } from './validate-output.ts'
 export type { Located } from './file/located-yaml.ts'
 export { readLocatedYaml } from './file/read-file.ts'

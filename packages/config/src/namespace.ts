@@ -1,5 +1,5 @@
 import type { Parse } from './layers.ts'
-import { shown } from './validation/mistake.ts'
+import { shown } from './mistake.ts'
 
 export const namespaceWords = 'a Kubernetes namespace (lowercase letters, digits and hyphens)'
 

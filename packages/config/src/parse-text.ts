@@ -1,6 +1,6 @@
 import { durationWords, parseDuration, parseWait, waitWords } from './duration.ts'
 import type { Parse } from './layers.ts'
-import { notOneOf, shown } from './validation/mistake.ts'
+import { notOneOf, shown } from './mistake.ts'
 
 export const failOnWords = ['low', 'medium', 'high', 'critical', 'never'] as const
 export const failOnUnknownWords = ['required', 'any', 'never'] as const

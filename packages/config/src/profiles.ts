@@ -1,6 +1,6 @@
 import { type Config, PreflightError } from '@restate-preflight/core'
 import type { ProfileConfig } from '@restate-preflight/core/host'
-import { suggestion } from './validation/mistake.ts'
+import { suggestion } from './mistake.ts'
 
 /** The built-in profiles. */
 export const builtinProfiles = {

@@ -8,7 +8,7 @@ import { firstSet, type Layer, said, type TextReader, variableOf } from './layer
 import { asAddresses, asText } from './parse-text.ts'
 import { settingTable, type TlsPart } from './setting-table.ts'
 import type { Settings, SettingsInput, SourcedSettings } from './settings.ts'
-import { suggestion } from './validation/mistake.ts'
+import { suggestion } from './mistake.ts'
 
 type TargetSettings = Pick<
   SourcedSettings,

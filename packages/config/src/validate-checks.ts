@@ -3,7 +3,7 @@ import { type Collector, isRecord, isStandardSchema, resolveOptions } from '@res
 import { matchesPattern } from '@restate-preflight/engine'
 import { servicesCollector } from './admin-settings.ts'
 import type { LoadedConfig } from './load-config.ts'
-import { shown, suggestion, type Mistake } from './validation/mistake.ts'
+import { shown, suggestion, type Mistake } from './mistake.ts'
 import { maxListed, refusalOf } from './validation/refusal.ts'
 
 /** An object with options: a check or a collector. */

@@ -1,6 +1,6 @@
 import type { Config } from '@restate-preflight/core'
 import type { LoadedConfig } from './load-config.ts'
-import { type Mistake, shown, suggestion } from './validation/mistake.ts'
+import { type Mistake, shown, suggestion } from './mistake.ts'
 import { refusalOf } from './validation/refusal.ts'
 
 /** Output formats in a configuration that do not exist. */

@@ -1,6 +1,6 @@
 import { isRecord } from '@restate-preflight/core/host'
 import type { Environment } from './config-search.ts'
-import type { Mistake, Path } from './validation/mistake.ts'
+import type { Mistake, Path } from './mistake.ts'
 
 interface Expanded {
   readonly value: unknown

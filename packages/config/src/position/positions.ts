@@ -1,5 +1,5 @@
 import { isMap, isNode, isScalar, isSeq, LineCounter, type Pair, parseDocument, type YAMLMap } from 'yaml'
-import type { Path } from '../validation/mistake.ts'
+import type { Path } from '../mistake.ts'
 
 /** A position in a text, starting at 1. The column can be unknown. */
 export interface Position {

@@ -1,7 +1,7 @@
 // Import this file only on demand, so that a configuration without cron expressions does not load the library.
 import { dayMs, hourMs, messageOf } from '@restate-preflight/core/host'
 import { CronDate, type CronExpression, CronExpressionParser } from 'cron-parser'
-import { shown, suggestion } from '../validation/mistake.ts'
+import { shown, suggestion } from '../mistake.ts'
 
 /** The times of a cron expression in its time zone. */
 export interface Cron {

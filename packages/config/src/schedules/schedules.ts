@@ -1,7 +1,7 @@
 import { type Config, PreflightError } from '@restate-preflight/core'
 import { isRecord } from '@restate-preflight/core/host'
 import { durationWords, parseDuration } from '../duration.ts'
-import type { Mistake, Path } from '../validation/mistake.ts'
+import type { Mistake, Path } from '../mistake.ts'
 import type { Cron } from './cron.ts'
 
 /** When something is repeated. */

@@ -24,7 +24,7 @@ import { durationWords, parseDuration, parseWait, waitWords } from '../duration.
 import { parseListen } from '../listen.ts'
 import { failOnUnknownWords, failOnWords, maxConcurrency } from '../parse-text.ts'
 import { looksLikeCron, scheduleWords } from '../schedules/schedules.ts'
-import type { Mistake } from './mistake.ts'
+import type { Mistake } from '../mistake.ts'
 import { nameMistakes } from './names.ts'
 import { accepted, acceptedText, filledList, mistakesIn, settings, tableSchema } from './schema.ts'
 import { isLabel, labelWords } from '../label.ts'

@@ -1,6 +1,6 @@
 import { isRecord } from '@restate-preflight/core/host'
 import { builtinProfiles } from '../profiles.ts'
-import { type Mistake, shown, suggestion } from './mistake.ts'
+import { type Mistake, shown, suggestion } from '../mistake.ts'
 
 /** Each profile is compared with all others. */
 const maxProfiles = 100

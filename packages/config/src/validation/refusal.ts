@@ -1,7 +1,7 @@
 import { relative } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
 import type { Position } from '../position/positions.ts'
-import type { Mistake, Path } from './mistake.ts'
+import type { Mistake, Path } from '../mistake.ts'
 
 /** The source text of a configuration, for the positions of errors. */
 export interface ConfigSource {

@@ -2,7 +2,7 @@
 // demand, so that a run without these files does not load zod.
 import { isRecord } from '@restate-preflight/core/host'
 import * as z from 'zod/mini'
-import { type Mistake, notOneOf, type Path, shown, suggestion } from './mistake.ts'
+import { type Mistake, notOneOf, type Path, shown, suggestion } from '../mistake.ts'
 
 /** All errors in a value; empty if it matches the schema. */
 export const mistakesIn = (schema: z.ZodMiniType, value: unknown): readonly Mistake[] =>

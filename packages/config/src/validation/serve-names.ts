@@ -1,6 +1,6 @@
 import { isRecord } from '@restate-preflight/core/host'
 import { builtinProfiles } from '../profiles.ts'
-import { type Mistake, type Path, shown, suggestion } from './mistake.ts'
+import { type Mistake, type Path, shown, suggestion } from '../mistake.ts'
 
 /** Names in the settings of `serve` that are malformed or undefined. A misspelled cluster would silence its alerts. */
 export const serveNameMistakes = ({

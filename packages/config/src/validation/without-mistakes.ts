@@ -1,5 +1,5 @@
 import { isRecord } from '@restate-preflight/core/host'
-import type { Mistake, Path } from './mistake.ts'
+import type { Mistake, Path } from '../mistake.ts'
 import { formatPath } from './refusal.ts'
 
 /**

@@ -1,6 +1,6 @@
 import { dayMs, instantOf } from '@restate-preflight/core/host'
 import type { Instant } from '@restate-preflight/core/model'
-import { shown } from '../validation/mistake.ts'
+import { shown } from '../mistake.ts'
 
 type ReadInstant =
   { readonly ok: true; readonly value: Instant } | { readonly ok: false; readonly reason: string }
