@@ -46,7 +46,7 @@ export { type CallsInput, listCallIds, showCalls } from './show-calls/show-calls
 export type * from './calls/traffic-report.ts'
 export type { Grade } from './report/grade.ts'
 export type { HistoryEvent, HistoryEventKind, HistoryReport, HistoryRun } from './report/history-report.ts'
-export type { JudgedCheck } from './report/judged-check.ts'
+export type { JudgedCheck } from './judge/judged-check.ts'
 export type { LogsReport } from './report/overview/logs.ts'
 export type { MetadataServerReport, MetadataServiceReport } from './report/overview/metadata-service.ts'
 export type { MetadataAccessReport } from './report/overview/metadata-store.ts'
@@ -100,7 +100,7 @@ export { type Plan, planChecks, type PlannedCheck } from './select/plan.ts'
 export { type CollectRequest, comparedWith, recordedSource, type SnapshotSource } from './source.ts'
 export { type Condition, conditionOf, conditionWords } from './wait/condition.ts'
 export { waitFor, type WaitProgress } from './wait/wait-for.ts'
-export { leftToAccept } from './waive/left-to-accept.ts'
+export { leftToAccept } from './report/left-to-accept.ts'
 export { useByClock, type WaiverState } from './waive/waiver-use.ts'
 export type { Waiver, WaiverSet } from './waive/waiver.ts'
 export { unknownNodeText } from './unknown-node.ts'
@@ -117,5 +117,5 @@ export {
   type BanHistory,
   describeComparison,
   type HistoryComparison,
-} from './judge/ban-history.ts'
+} from './select/ban-history.ts'
 export { canForbidRestarts } from './select/plan.ts'

@@ -2,7 +2,7 @@ import type { FindingDraft, Outage, Severity } from '@restate-preflight/core'
 import { compareSeverity, isAboutServices, isCounted } from '@restate-preflight/core/host'
 import type { FoundDraft } from './judge.ts'
 import { outageIdentity } from './outage-identity.ts'
-import { severityOf } from '../report/judged-check.ts'
+import { severityOf } from './judged-check.ts'
 
 /**
  * Leaves out the findings that only show an outage, if another finding explains it. A finding explains the outages that it names. Any severe

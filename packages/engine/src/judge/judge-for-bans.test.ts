@@ -2,7 +2,7 @@ import { defineCheck, facts, type FindingDraft } from '@restate-preflight/core'
 import type { Judgement } from '@restate-preflight/core/host'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
-import { attachBanHistory } from './ban-history.ts'
+import { attachBanHistory } from '../select/ban-history.ts'
 import { judgeWithBans } from './judge-for-bans.ts'
 
 const check = defineCheck({

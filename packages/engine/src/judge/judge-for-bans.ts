@@ -1,7 +1,7 @@
 import type { FindingDraft, Snapshot } from '@restate-preflight/core'
 import type { Judgement } from '@restate-preflight/core/host'
 import { canForbidRestarts, type PlannedCheck } from '../select/plan.ts'
-import { compareForBans } from './ban-history.ts'
+import { compareForBans } from '../select/ban-history.ts'
 
 /** The results of a check, with the reasons against restarts that it only finds in comparison with the history. */
 export const judgeWithBans = (

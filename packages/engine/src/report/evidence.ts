@@ -5,7 +5,7 @@
 
 import { facts, type Lifecycle, type Snapshot, valueOf } from '@restate-preflight/core'
 import { isWithoutNodes, neededFacts, pluginOf } from '@restate-preflight/core/host'
-import type { JudgedCheck } from './judged-check.ts'
+import type { JudgedCheck } from '../judge/judged-check.ts'
 import type { OutageReport } from './outages/outage-report.ts'
 import { partitionsOf } from './overview/partitions.ts'
 

@@ -1,6 +1,6 @@
 import type { ErrorRecord, Finding, Snapshot } from '@restate-preflight/core'
 import { isCounted, isHiddenByWaiver, standingOf } from '@restate-preflight/core/host'
-import type { JudgedCheck } from './judged-check.ts'
+import type { JudgedCheck } from '../judge/judged-check.ts'
 
 /**
  * The finding that explains why a fact could not be read, based on what its check declares. Returns the root cause, because a reader

@@ -1,7 +1,7 @@
 import { type Check, defineCheck, facts, type Severity, type Snapshot } from '@restate-preflight/core'
 import { type AbortCause, evaluateCheck, lifecycleOf } from '@restate-preflight/core/host'
 import { buildReport } from './build-report.ts'
-import type { JudgedCheck } from './judged-check.ts'
+import type { JudgedCheck } from '../judge/judged-check.ts'
 import type { Report } from './report.ts'
 import { describe, expect, it } from 'vitest'
 import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'

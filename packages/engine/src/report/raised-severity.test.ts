@@ -3,7 +3,7 @@ import { evaluateCheck, lifecycleOf } from '@restate-preflight/core/host'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { findingsOf } from './findings.ts'
-import type { JudgedCheck } from './judged-check.ts'
+import type { JudgedCheck } from '../judge/judged-check.ts'
 
 const snapshot = clusterBuilder().build()
 

@@ -21,7 +21,7 @@ import type {
   PartitionsReport,
   ServicesReport,
 } from './overview/index.ts'
-import type { HistoryComparison } from '../judge/ban-history.ts'
+import type { HistoryComparison } from '../select/ban-history.ts'
 import type { OutageReport } from './outages/outage-report.ts'
 import type { Scope } from './scope/examination.ts'
 import type { WaiversReport } from './waivers-report.ts'

@@ -1,7 +1,7 @@
 import { type Action, type Finding, preflight } from '@restate-preflight/core'
 import { toAction } from '@restate-preflight/core/host'
 import { canForbidRestarts, type PlannedCheck } from '../select/plan.ts'
-import type { JudgedCheck } from './judged-check.ts'
+import type { JudgedCheck } from '../judge/judged-check.ts'
 import type { ClusterReport } from './report.ts'
 import type { Examinations } from './scope/scope.ts'
 

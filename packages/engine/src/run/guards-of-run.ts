@@ -3,7 +3,7 @@
  * @packageDocumentation
  */
 
-import type { JudgedCheck } from '../report/judged-check.ts'
+import type { JudgedCheck } from '../judge/judged-check.ts'
 import { guardsAmong } from '../report/restart-ban.ts'
 import type { PlannedCheck } from '../select/plan.ts'
 import type { RunInput } from './run-types.ts'

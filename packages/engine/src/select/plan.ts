@@ -22,7 +22,7 @@ import {
   pluginOf,
   refuseDuplicateChecks,
 } from '@restate-preflight/core/host'
-import { findBanHistory } from '../judge/ban-history.ts'
+import { findBanHistory } from './ban-history.ts'
 import { matchesPattern } from './matches-pattern.ts'
 
 /** The settings of a check in the configuration. */

@@ -24,7 +24,7 @@ import {
 } from '@restate-preflight/core/host'
 import { findEvidence, noEvidence } from '../report/evidence.ts'
 import { firstReasons } from '../report/first-names.ts'
-import { severityOfMessage } from '../report/judged-check.ts'
+import { severityOfMessage } from '../judge/judged-check.ts'
 import { withDerivedFacts, derivedFacts } from '../run/confirm/derived-facts.ts'
 import { judgeSnapshot } from '../judge/judge.ts'
 import type { PlannedCheck } from '../select/plan.ts'

@@ -2,7 +2,7 @@ import { errorRecord, type Target } from '@restate-preflight/core'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { alive } from '../../test/runs.ts'
-import type { ConfirmedOutcome } from '../report/judged-check.ts'
+import type { ConfirmedOutcome } from '../judge/judged-check.ts'
 import { isJudgedOn } from './judged-on.ts'
 
 type Kind = 'node' | 'partition' | 'log'

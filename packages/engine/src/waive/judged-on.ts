@@ -1,5 +1,5 @@
 import { facts, type Snapshot, type Target, valueOf } from '@restate-preflight/core'
-import type { JudgedCheck } from '../report/judged-check.ts'
+import type { JudgedCheck } from '../judge/judged-check.ts'
 
 /**
  * Whether a check has results for these targets (null: for all its targets), so that no finding means no problem. Skipped, unknown

@@ -1,6 +1,6 @@
 import { facts, hasExternalMetadataStore, type Outage } from '@restate-preflight/core'
 import { type ClusterOutage, isProbed } from '@restate-preflight/core/host'
-import type { JudgedCheck } from '../judged-check.ts'
+import type { JudgedCheck } from '../../judge/judged-check.ts'
 import type { Observations } from '../scope/examination.ts'
 import type { ClusterOverview } from '../report.ts'
 import type { OutageReport, Wording } from './outage-report.ts'

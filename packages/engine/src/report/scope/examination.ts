@@ -1,5 +1,5 @@
 import type { Lifecycle, Snapshot } from '@restate-preflight/core'
-import type { JudgedCheck } from '../judged-check.ts'
+import type { JudgedCheck } from '../../judge/judged-check.ts'
 
 /** What a run has examined. Its result applies only to these parts. */
 export interface Scope {

@@ -16,7 +16,7 @@ import {
 } from '@restate-preflight/core/host'
 import type { CallOutcomes } from '@restate-preflight/core/model'
 import { endedIn } from '../overview/services.ts'
-import { applicableCount, judgedCount, type JudgedCheck, severityOf } from '../judged-check.ts'
+import { applicableCount, judgedCount, type JudgedCheck, severityOf } from '../../judge/judged-check.ts'
 import { type ExaminedPart, unexaminedPart, type Observations } from './examination.ts'
 import { hasFailed } from './unread.ts'
 

@@ -18,7 +18,7 @@ import {
 } from '@restate-preflight/core/host'
 import type { PlannedStep } from '@restate-preflight/core/model'
 import { draftsIn, type JudgedPlan, judgeSnapshot } from '../../judge/judge.ts'
-import { severityOf } from '../judged-check.ts'
+import { severityOf } from '../../judge/judged-check.ts'
 import type { PlannedCheck } from '../../select/plan.ts'
 
 /** What the checks that declare `facts.step` have against a step. */

@@ -3,7 +3,7 @@ import { recheckRequest } from '../decide/requests.ts'
 import { type Decide, done, type Moment, type NextRead } from '../../drive/decide.ts'
 import { ageMs } from '../sightings.ts'
 import type { JudgedPlan } from '../../judge/judge.ts'
-import type { JudgedCheck } from '../../report/judged-check.ts'
+import type { JudgedCheck } from '../../judge/judged-check.ts'
 import {
   afterRecheck,
   confirmedChecks,

@@ -1,7 +1,7 @@
 import { type Check, facts, type FindingDraft } from '@restate-preflight/core'
 import type { ConfirmMode, FailOn } from '@restate-preflight/core/host'
 import { silentNodes } from '../sightings.ts'
-import { severityOf } from '../../report/judged-check.ts'
+import { severityOf } from '../../judge/judged-check.ts'
 import { fails } from '../../report/verdict.ts'
 import { factsInDoubt } from './derived-facts.ts'
 import {

@@ -9,7 +9,7 @@ import {
 import { lifecycleOf, neededFacts, type Outcome, type Recording } from '@restate-preflight/core/host'
 import { withoutExplained } from '../../judge/explained.ts'
 import { draftsIn, type FoundDraft, judgeSnapshot, type JudgedPlan } from '../../judge/judge.ts'
-import { type JudgedCheck, severityOf } from '../../report/judged-check.ts'
+import { type JudgedCheck, severityOf } from '../../judge/judged-check.ts'
 import { withDerivedFacts } from './derived-facts.ts'
 import { isInDoubt } from './doubt.ts'
 import { isSameFinding } from './same-finding.ts'

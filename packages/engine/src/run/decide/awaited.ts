@@ -2,7 +2,7 @@ import { type ErrorRecord, type Lifecycle, nodeNames } from '@restate-preflight/
 import { errorKind, handlerKey, isAboutServices } from '@restate-preflight/core/host'
 import { isNotKnownYet } from '../confirm/rechecks.ts'
 import type { JudgedPlan } from '../../judge/judge.ts'
-import { severityOf } from '../../report/judged-check.ts'
+import { severityOf } from '../../judge/judged-check.ts'
 import { overdueViews } from '../overdue-views.ts'
 import type { RunSituation } from './situation.ts'
 

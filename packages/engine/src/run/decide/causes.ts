@@ -6,7 +6,7 @@
 import type { FactDefinition, Snapshot } from '@restate-preflight/core'
 import { compareSeverity, neededFacts } from '@restate-preflight/core/host'
 import { draftsIn, judgeSnapshot } from '../../judge/judge.ts'
-import type { JudgedCheck } from '../../report/judged-check.ts'
+import type { JudgedCheck } from '../../judge/judged-check.ts'
 import { checksFor, type PlannedCheck } from '../../select/plan.ts'
 import { failingIn } from '../confirm/next-recheck.ts'
 import { confirmedChecks, startConfirming } from '../confirm/rechecks.ts'

@@ -1,11 +1,11 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { minuteOf } from '@restate-preflight/core/host'
-import type { JudgedCheck } from '../report/judged-check.ts'
-import { findingsOf } from '../report/findings.ts'
-import type { Cover } from './cover.ts'
-import { isJudgedOn } from './judged-on.ts'
-import { activeUse, isExpired, isForCluster, type WaiverUse } from './waiver-use.ts'
-import { concernsCheck, type Waiver, type WaiverSet } from './waiver.ts'
+import type { JudgedCheck } from '../judge/judged-check.ts'
+import { findingsOf } from './findings.ts'
+import type { Cover } from '../waive/cover.ts'
+import { isJudgedOn } from '../waive/judged-on.ts'
+import { activeUse, isExpired, isForCluster, type WaiverUse } from '../waive/waiver-use.ts'
+import { concernsCheck, type Waiver, type WaiverSet } from '../waive/waiver.ts'
 
 interface CheckedSnapshot {
   readonly snapshot: Snapshot

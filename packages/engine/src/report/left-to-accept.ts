@@ -1,9 +1,9 @@
 import type { Finding } from '@restate-preflight/core'
 import { compareSeverity, isCounted } from '@restate-preflight/core/host'
 import type { Instant } from '@restate-preflight/core/model'
-import type { Report } from '../report/report.ts'
-import { isExpired, isForCluster } from './waiver-use.ts'
-import { covers, type Waiver } from './waiver.ts'
+import type { Report } from './report.ts'
+import { isExpired, isForCluster } from '../waive/waiver-use.ts'
+import { covers, type Waiver } from '../waive/waiver.ts'
 
 /** The counted findings of a report, without those that were accepted by waivers added since. */
 export const leftToAccept = (

@@ -1,8 +1,8 @@
 import type { Finding } from '@restate-preflight/core'
 import { expect, it } from 'vitest'
-import type { Report } from '../report/report.ts'
+import type { Report } from './report.ts'
 import { leftToAccept } from './left-to-accept.ts'
-import type { Waiver } from './waiver.ts'
+import type { Waiver } from '../waive/waiver.ts'
 
 const now = '2026-11-24T12:00:00.000Z'
 
