@@ -3,10 +3,10 @@ export { type MetricId, type MetricInfo, metrics } from './metrics/metrics.ts'
 export { postgresConnection, postgresSchema } from './postgres/connection.ts'
 export { serviceIn } from './rules/call-observations.ts'
 export type { Period } from './rules/period.ts'
-export type { HistoryOptions } from './store/access.ts'
-export { copyHistory } from './store/copy-history.ts'
+export type { HistoryOptions } from './open/access.ts'
+export { copyHistory } from './open/copy-history.ts'
 export type { History, RunGap, RecordedCluster, RecordedRun, Sample } from './store/history.ts'
-export { historyAt, openHistory } from './store/open-history.ts'
+export { historyAt, openHistory } from './open/open-history.ts'
 export type {
   Decision,
   FleetParts,

@@ -1,7 +1,7 @@
 import type { Report } from '@restate-preflight/engine'
 import { sql } from 'kysely'
 import { parsed } from '../rules/pack.ts'
-import type { Access } from './access.ts'
+import type { Access } from '../open/access.ts'
 import type { Queries, StoreContext, Tables } from './database.ts'
 import type { Decision, FleetParts, NewAlert, StoredAlert, Watch, WatchedRun } from './watch.ts'
 

@@ -3,7 +3,7 @@ import { needsNewerNode } from '@restate-preflight/core/host'
 import { checkLocation, historyName, isPostgresUrl } from '../location.ts'
 import { canPack } from '../rules/pack.ts'
 import { sqliteBackend, type SqliteOptions } from '../sqlite/sqlite-backend.ts'
-import type { Backend, Queries, StoreContext } from './database.ts'
+import type { Backend, Queries, StoreContext } from '../store/database.ts'
 
 export interface HistoryOptions extends SqliteOptions {
   /** Receives RP1240 for each damaged value that is skipped. */

@@ -1,13 +1,13 @@
 import { knownAt } from '../rules/follow.ts'
 import { parsed } from '../rules/pack.ts'
 import { type Access, accessTo, type HistoryOptions } from './access.ts'
-import { addAlert, alertStateRows } from './alerts.ts'
-import { recordedClusters, saveCluster } from './clusters.ts'
-import type { StoreContext } from './database.ts'
-import type { RecordedCluster } from './history.ts'
-import { latestOf, saveLatest } from './latest.ts'
-import { followRun, periodsOf, savePeriods } from './periods.ts'
-import { insertRun, runsAfter } from './runs.ts'
+import { addAlert, alertStateRows } from '../store/alerts.ts'
+import { recordedClusters, saveCluster } from '../store/clusters.ts'
+import type { StoreContext } from '../store/database.ts'
+import type { RecordedCluster } from '../store/history.ts'
+import { latestOf, saveLatest } from '../store/latest.ts'
+import { followRun, periodsOf, savePeriods } from '../store/periods.ts'
+import { insertRun, runsAfter } from '../store/runs.ts'
 
 /** What was copied of a cluster. */
 export interface CopiedCluster {
