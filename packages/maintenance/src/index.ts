@@ -1,4 +1,4 @@
-export { type CanIReport, type Step, steps } from './can-i/can-i-report.ts'
+export { type CanIReport, type Step, steps } from './question/can-i-report.ts'
 export { canI, type CanIInput } from './can-i/can-i.ts'
 export { type Member, type Membership, readMembership } from './can-i/membership.ts'
 export { canIForCi, canIPretty } from './can-i/screen.ts'

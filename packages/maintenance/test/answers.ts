@@ -1,9 +1,9 @@
 import { lifecycleOf } from '@restate-preflight/core/host'
 import type { ClusterBuilder } from '@restate-preflight/testkit'
 import type { Asked } from '../src/can-i/ask.ts'
-import type { Judged, Question } from '../src/can-i/question.ts'
+import type { Judged, Question } from '../src/question/question.ts'
 import { applyRules, rules } from '../src/can-i/rules.ts'
-import { type Asking, situationOf } from '../src/can-i/situation.ts'
+import { type Asking, situationOf } from '../src/question/situation.ts'
 
 /** The answer of the rules for a recording of this cluster, unless `asking` has earlier reads. */
 export const answerFor = (

@@ -22,10 +22,10 @@ import {
   withMemberReads,
 } from '@restate-preflight/engine/parts'
 import { judgeNodeStep } from './custom-checks.ts'
-import { type ClusterReading, guarding } from './danger.ts'
-import type { Judged, Question } from './question.ts'
+import { type ClusterReading, guarding } from '../question/danger.ts'
+import type { Judged, Question } from '../question/question.ts'
 import { applyRules, type Ruling } from './rules.ts'
-import { type NodeSituation, situationOf } from './situation.ts'
+import { type NodeSituation, situationOf } from '../question/situation.ts'
 import { withStoredCalls } from '../upgrade/with-stored-calls.ts'
 
 export interface AskInput extends Pick<DriveInput, 'source' | 'signal' | 'clock'>, Pick<Question, 'to'> {

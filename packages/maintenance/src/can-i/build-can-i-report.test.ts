@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { answerFor } from '../../test/answers.ts'
 import { changeEpoch } from '../../test/changes.ts'
 import { buildCanIReport } from './build-can-i-report.ts'
-import { type Judged, noDetails } from './question.ts'
+import { type Judged, noDetails } from '../question/question.ts'
 
 const reportOf = (builder: ClusterBuilder, danger: Judged | null = null) => {
   const asked = answerFor(builder, { step: 'stop', nodes: new Set(), withLargest: true }, { danger })

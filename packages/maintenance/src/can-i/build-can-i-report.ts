@@ -3,9 +3,9 @@ import type { AbortCause } from '@restate-preflight/core/host'
 import { reportSchemaVersion, signalExitCode } from '@restate-preflight/engine'
 import { exitCodeByAnswer, findBanHistory } from '@restate-preflight/engine/parts'
 import type { Asked } from './ask.ts'
-import type { CanIReport } from './can-i-report.ts'
+import type { CanIReport } from '../question/can-i-report.ts'
 import { largestWithinReach } from './reach.ts'
-import type { NodeSituation } from './situation.ts'
+import type { NodeSituation } from '../question/situation.ts'
 import { isInOutage } from './steadiness.ts'
 
 export interface CanIOptions {

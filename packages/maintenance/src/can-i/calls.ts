@@ -1,8 +1,8 @@
 import { factOf, facts, type Lifecycle, nodeKey, type Outage } from '@restate-preflight/core'
 import { isProbed } from '@restate-preflight/core/host'
 import type { Blocker } from '@restate-preflight/engine/parts'
-import { type Judged, noDetails } from './question.ts'
-import type { Modelled } from './situation.ts'
+import { type Judged, noDetails } from '../question/question.ts'
+import type { Modelled } from '../question/situation.ts'
 import { askAgain, findOutWhy } from './ways-out.ts'
 
 /** Probes are refused or get no answer on a path that does not lead through the nodes. If it does, stopping them may be the cure. */

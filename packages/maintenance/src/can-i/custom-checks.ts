@@ -1,8 +1,8 @@
 import type { Snapshot } from '@restate-preflight/core'
 import type { PlannedCheck } from '@restate-preflight/engine'
 import { judgeStep, type StepResults } from '@restate-preflight/engine/parts'
-import { type Judged, noDetails, type Question } from './question.ts'
-import type { Asking } from './situation.ts'
+import { type Judged, noDetails, type Question } from '../question/question.ts'
+import type { Asking } from '../question/situation.ts'
 
 /** Undefined for a Kubernetes node without nodes of this cluster, because nothing happens to the cluster. */
 export const judgeNodeStep = (

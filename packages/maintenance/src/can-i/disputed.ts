@@ -1,8 +1,8 @@
 import { type NameOf, preflight } from '@restate-preflight/core'
 import { offsetText } from '@restate-preflight/core/helpers'
 import { type Dispute, listNodes, toAction } from '@restate-preflight/core/host'
-import { type Judged, noDetails } from './question.ts'
-import type { Modelled } from './situation.ts'
+import { type Judged, noDetails } from '../question/question.ts'
+import type { Modelled } from '../question/situation.ts'
 import { viewPauseMs } from './steadiness.ts'
 import { askAgain } from './ways-out.ts'
 

@@ -1,7 +1,7 @@
 import { type ActionDraft, agree, compareText, list, nodeKey, restatectl } from '@restate-preflight/core'
 import { kubectl } from '@restate-preflight/core/helpers'
 import { podsIn } from '@restate-preflight/core/host'
-import type { Asking } from './situation.ts'
+import type { Asking } from '../question/situation.ts'
 
 /** How to remove nodes that are empty. */
 export const listLastSteps = (asking: Asking): readonly ActionDraft[] => {

@@ -1,8 +1,8 @@
 import { type Action, agree, canStoreLogs, preflight } from '@restate-preflight/core'
 import { listNodes, toAction } from '@restate-preflight/core/host'
 import { blockerOf } from './loss-text.ts'
-import { type Judged, noDetails, sameQuestion } from './question.ts'
-import type { Modelled } from './situation.ts'
+import { type Judged, noDetails, sameQuestion } from '../question/question.ts'
+import type { Modelled } from '../question/situation.ts'
 
 export const isPauseAccepted = (situation: Modelled): boolean =>
   situation.isOnlyPause && situation.question.downtimeMs !== undefined

@@ -7,8 +7,8 @@ import { derived, facts, nodeKey, type Outage, type Snapshot, valueOf } from '@r
 import { listNodes, outagesIn } from '@restate-preflight/core/host'
 import { type Blocker, comparedWithEarlier, factsInDoubt } from '@restate-preflight/engine/parts'
 import { mayStopInOutage } from './calls.ts'
-import { type Judged, noDetails } from './question.ts'
-import type { Modelled } from './situation.ts'
+import { type Judged, noDetails } from '../question/question.ts'
+import type { Modelled } from '../question/situation.ts'
 import { askAgain, findOutWhy } from './ways-out.ts'
 
 /** Admin nodes refresh their view within this time, so a busy leader has moved by the next read. */

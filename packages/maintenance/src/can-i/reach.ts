@@ -9,8 +9,8 @@ import {
   working,
 } from '@restate-preflight/core'
 import { isHidden, type LargestSets, largestSets, listNodes } from '@restate-preflight/core/host'
-import { type Judged, noDetails } from './question.ts'
-import type { Modelled } from './situation.ts'
+import { type Judged, noDetails } from '../question/question.ts'
+import type { Modelled } from '../question/situation.ts'
 import { quorumsWithoutSlow } from './weak-members.ts'
 
 /** The answer depends on nodes that may be down, or only cut off from this machine. */

@@ -21,7 +21,7 @@ import {
   type Segment,
 } from '@restate-preflight/core/model'
 import { hasRecords } from './remains.ts'
-import type { Modelled } from './situation.ts'
+import type { Modelled } from '../question/situation.ts'
 
 /** The steps that move everything to other nodes, in order. */
 export const listStepsToEmpty = (situation: Modelled): readonly ActionDraft[] => {

@@ -29,10 +29,10 @@ import {
   type ReplicationProperty,
 } from '@restate-preflight/core/model'
 import { listLastSteps } from './last-steps.ts'
-import { type Judged, noDetails, sameQuestion } from './question.ts'
+import { type Judged, noDetails, sameQuestion } from '../question/question.ts'
 import { hasRecords, listRemains } from './remains.ts'
 import { listStepsToEmpty, listStepsToHandOver } from './removal-steps.ts'
-import type { Modelled } from './situation.ts'
+import type { Modelled } from '../question/situation.ts'
 import { findOutWhy } from './ways-out.ts'
 
 export const noNodeLeft = ({ parts, question: { step, nodes } }: Modelled): Judged | null =>

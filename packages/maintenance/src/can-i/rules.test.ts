@@ -11,9 +11,9 @@ import {
 import { expect, it } from 'vitest'
 import { answerFor } from '../../test/answers.ts'
 import { beforeUpgrade, withVersions } from '../../test/upgrades.ts'
-import { type Judged, noDetails, type Question } from './question.ts'
+import { type Judged, noDetails, type Question } from '../question/question.ts'
 import { rules } from './rules.ts'
-import type { Asking } from './situation.ts'
+import type { Asking } from '../question/situation.ts'
 
 const stop = (...nodes: readonly number[]): Question => ({ step: 'stop', nodes: new Set(nodes) })
 const remove = (...nodes: readonly number[]): Question => ({ step: 'remove', nodes: new Set(nodes) })

@@ -17,7 +17,7 @@ import {
   title,
   wrap,
 } from '@restate-preflight/reporters/parts'
-import type { CanIReport } from './can-i-report.ts'
+import type { CanIReport } from '../question/can-i-report.ts'
 
 /** Further blockers are only in the JSON report. */
 const maxBlockers = 4

@@ -1,8 +1,8 @@
 import { agree, counted, facts, preflight, restatectl, valueOf } from '@restate-preflight/core'
 import { findAllSnapshotsAhead, findDownNodes, isActiveWorker, toAction } from '@restate-preflight/core/host'
 import { freezeReason } from '@restate-preflight/core/model'
-import { type Judged, noDetails } from './question.ts'
-import type { Modelled } from './situation.ts'
+import { type Judged, noDetails } from '../question/question.ts'
+import type { Modelled } from '../question/situation.ts'
 import { viewPauseMs } from './steadiness.ts'
 
 /** Restate replaces the replicas of a node that is away, and a new replica breaks if it starts from a snapshot that is ahead of its log. */

@@ -10,9 +10,9 @@ import {
 import { overdueViews } from '@restate-preflight/engine/parts'
 import { mayStopInOutage } from './calls.ts'
 import { outagesSoFar } from './progress.ts'
-import type { ClusterReading } from './danger.ts'
-import { type Judged, noDetails } from './question.ts'
-import type { Modelled } from './situation.ts'
+import type { ClusterReading } from '../question/danger.ts'
+import { type Judged, noDetails } from '../question/question.ts'
+import type { Modelled } from '../question/situation.ts'
 import { askAgain, findOutWhy } from './ways-out.ts'
 
 /** Admin nodes refresh their view every 1.5 s, so an earlier read would mostly show the same. */

@@ -7,8 +7,8 @@ import {
 } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { answerFor } from '../../test/answers.ts'
-import type { Step } from './can-i-report.ts'
-import type { Judged } from './question.ts'
+import type { Step } from '../question/can-i-report.ts'
+import type { Judged } from '../question/question.ts'
 import { largestWithinReach } from './reach.ts'
 
 const ask = (builder: ClusterBuilder, step: Step, nodes: readonly number[]): Judged =>

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { answerFor, applyRule } from '../../test/answers.ts'
 import { changeNodes, freezeElection, replicate, setChains, storedOn } from '../../test/changes.ts'
 import { fiveNodes } from '../../test/five-nodes.ts'
-import type { Judged, Question } from './question.ts'
+import type { Judged, Question } from '../question/question.ts'
 import { finishSteps } from './rules.ts'
 
 const remove = (...nodes: readonly number[]): Question => ({ step: 'remove', nodes: new Set(nodes) })

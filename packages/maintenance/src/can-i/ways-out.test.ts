@@ -2,7 +2,7 @@ import { facts } from '@restate-preflight/core'
 import { clusterBuilder, type ClusterBuilder, seeingDead } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { answerFor } from '../../test/answers.ts'
-import type { Judged } from './question.ts'
+import type { Judged } from '../question/question.ts'
 
 const askToStop = (builder: ClusterBuilder, node: number): Judged =>
   answerFor(builder, { step: 'stop', nodes: new Set([node]) })

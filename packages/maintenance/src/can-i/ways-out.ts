@@ -12,8 +12,8 @@ import { isSilent, remediesFor } from '@restate-preflight/core/helpers'
 import { toAction } from '@restate-preflight/core/host'
 import { isMetadataMember } from '@restate-preflight/core/model'
 import { acceptPause } from './pause.ts'
-import { sameQuestion } from './question.ts'
-import type { Modelled } from './situation.ts'
+import { sameQuestion } from '../question/question.ts'
+import type { Modelled } from '../question/situation.ts'
 
 /** What to do if something would stop: repair another node, stop fewer nodes, or add what the cluster lacks. */
 export const waysOut = (situation: Modelled): readonly Action[] => {

@@ -2,7 +2,7 @@ import { type Action, type ActionDraft, preflight, type Snapshot } from '@restat
 import { kubectl } from '@restate-preflight/core/helpers'
 import { commandText, podsIn, toAction } from '@restate-preflight/core/host'
 import type { KubernetesPlace } from '@restate-preflight/core/model'
-import { flagsOf, type Question } from './question.ts'
+import { flagsOf, type Question } from '../question/question.ts'
 
 /** How to carry out a plan: by hand, or automatically. */
 export const waysToRun = (question: Question, snapshot: Snapshot): readonly Action[] => {

@@ -18,8 +18,8 @@ import {
 import { slownessText } from '@restate-preflight/core/helpers'
 import { listNodes, toAction } from '@restate-preflight/core/host'
 import type { Slowness } from '@restate-preflight/core/model'
-import { type Judged, noDetails } from './question.ts'
-import type { Modelled } from './situation.ts'
+import { type Judged, noDetails } from '../question/question.ts'
+import type { Modelled } from '../question/situation.ts'
 
 /** The quorum of the store would need a member that applies no entries. */
 export const memberStuck = ({ parts, effect }: Modelled): Judged | null => {

@@ -1,8 +1,8 @@
 import { nodeKey } from '@restate-preflight/core'
 import { isSilent } from '@restate-preflight/core/helpers'
 import { admitLogServers } from '@restate-preflight/core/host'
-import { type Judged, noDetails } from './question.ts'
-import type { Modelled } from './situation.ts'
+import { type Judged, noDetails } from '../question/question.ts'
+import type { Modelled } from '../question/situation.ts'
 
 /** No to a step that includes the start of a node that would exit. */
 export const nodeWouldExit = (situation: Modelled): Judged | null => {

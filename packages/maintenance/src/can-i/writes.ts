@@ -7,8 +7,8 @@ import { factOf, facts, hasExternalMetadataStore, preflight, valueOf } from '@re
 import { toAction } from '@restate-preflight/core/host'
 import { isInDoubt } from '@restate-preflight/engine/parts'
 import { compared, progressPauseMs } from './progress.ts'
-import { type Judged, noDetails } from './question.ts'
-import type { Modelled } from './situation.ts'
+import { type Judged, noDetails } from '../question/question.ts'
+import type { Modelled } from '../question/situation.ts'
 import { askAgain } from './ways-out.ts'
 
 /** The writes of the nodes fail. No pause can be accepted, because a node that stops cannot start again. */

@@ -1,7 +1,7 @@
 import { type ClusterParts, leadersOf, nodeKey } from '@restate-preflight/core'
 import { viewWithRaftLeader } from '@restate-preflight/core/host'
-import type { NodeOfReport } from '../can-i/can-i-report.ts'
-import type { Question } from '../can-i/question.ts'
+import type { NodeOfReport } from '../question/can-i-report.ts'
+import type { Question } from '../question/question.ts'
 
 /** A node in a plan, and what happens when it restarts. */
 export interface PlannedNode extends NodeOfReport {

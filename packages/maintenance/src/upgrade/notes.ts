@@ -1,6 +1,6 @@
 import { isBefore, releases, releasesOfMinor } from '@restate-preflight/core/helpers'
-import type { Judged, Question } from '../can-i/question.ts'
-import type { Modelled } from '../can-i/situation.ts'
+import type { Judged, Question } from '../question/question.ts'
+import type { Modelled } from '../question/situation.ts'
 import { migrationNotes } from './migration.ts'
 import { releasesAhead } from './path.ts'
 import { settingNotes } from './settings.ts'

@@ -10,8 +10,8 @@ import { isBefore, minorOf, releasesOfMinor } from '@restate-preflight/core/help
 import { type Release, releasesBetween, toAction } from '@restate-preflight/core/host'
 import type { NodesConfiguration, RegisteredNode } from '@restate-preflight/core/model'
 import { parse } from 'semver'
-import { type Judged, noDetails } from '../can-i/question.ts'
-import type { Modelled } from '../can-i/situation.ts'
+import { type Judged, noDetails } from '../question/question.ts'
+import type { Modelled } from '../question/situation.ts'
 
 /** Why an upgrade is refused, and the way out. */
 export type UpgradeRefusal = Pick<Judged, 'because' | 'nextSteps'>

@@ -10,7 +10,7 @@ import {
 } from '@restate-preflight/core'
 import { changeCalls, rejectedDeployments, selectionOf } from '@restate-preflight/core/helpers'
 import { countOf, storedCalls, toAction } from '@restate-preflight/core/host'
-import { type Judged, noDetails, sameQuestion } from '../can-i/question.ts'
+import { type Judged, noDetails, sameQuestion } from '../question/question.ts'
 import { endedProtocol, mayHaveEndedCalls, whyUncounted } from './ended-calls.ts'
 import { pathRefusal, type UpgradeRefusal, type VersionSituation } from './path.ts'
 

@@ -1,7 +1,7 @@
 import { counted, facts, list, nodeKey, valueOf } from '@restate-preflight/core'
 import { isBefore, minorOf } from '@restate-preflight/core/helpers'
 import { listNodes, type Release, type SettingChange } from '@restate-preflight/core/host'
-import type { Modelled } from '../can-i/situation.ts'
+import type { Modelled } from '../question/situation.ts'
 
 /** The settings of the older nodes that lose their effect or change their meaning with a version, and what to use instead. */
 export const settingNotes = (situation: Modelled, release: Release): readonly string[] => {

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest'
 import { answerFor, applyRule } from '../../test/answers.ts'
 import { changeNodes } from '../../test/changes.ts'
 import { beforeUpgrade, withVersions } from '../../test/upgrades.ts'
-import type { Question } from '../can-i/question.ts'
+import type { Question } from '../question/question.ts'
 import { isLeftFor } from './path.ts'
 import { withStoredCalls } from './with-stored-calls.ts'
 

@@ -2,7 +2,7 @@ import { type Fact, factOf, facts, type Snapshot, valueOf } from '@restate-prefl
 import { hasAbility } from '@restate-preflight/core/helpers'
 import { ofCluster, storedCalls, type StoredCalls, withFacts } from '@restate-preflight/core/host'
 import type { SnapshotSource } from '@restate-preflight/engine'
-import type { Question } from '../can-i/question.ts'
+import type { Question } from '../question/question.ts'
 import { endedProtocol, mayHaveEndedCalls } from './ended-calls.ts'
 import { migrationAhead } from './migration.ts'
 

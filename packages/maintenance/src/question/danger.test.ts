@@ -5,7 +5,7 @@ import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { answerFor } from '../../test/answers.ts'
 import { fiveNodes } from '../../test/five-nodes.ts'
-import { askCluster, type AskInput } from './ask.ts'
+import { askCluster, type AskInput } from '../can-i/ask.ts'
 import { noDetails } from './question.ts'
 
 const check = defineCheck({
