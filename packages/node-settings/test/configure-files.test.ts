@@ -1,8 +1,8 @@
 import { writeFile } from 'node:fs/promises'
 import { describe, expect, it } from 'vitest'
-import { settingsAmong, variablesIn } from '../src/examine/env-settings.ts'
+import { settingsAmong, variablesIn } from '../src/read/env-settings.ts'
 import { type Configuration, readConfigurations } from '../src/read/read-configuration.ts'
-import { tomlSettings, tomlText } from '../src/examine/toml-settings.ts'
+import { tomlSettings, tomlText } from '../src/read/toml-settings.ts'
 import { temporaryFolder } from './support/folder.ts'
 
 const read = async (toml: string | Buffer, env: string | Buffer = 'RESTATE_A=1') => {

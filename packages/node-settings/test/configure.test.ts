@@ -1,14 +1,14 @@
 import { Readable } from 'node:stream'
 import { describe, expect, it } from 'vitest'
-import { settingsAmong, variablesIn } from '../src/examine/env-settings.ts'
+import { settingsAmong, variablesIn } from '../src/read/env-settings.ts'
 import { examineConfiguration } from '../src/examine/examine.ts'
 import { readConfigurations } from '../src/read/read-configuration.ts'
-import { isName, withoutValues } from '../src/examine/secrets.ts'
+import { isName, withoutValues } from '../src/read/secrets.ts'
 import { commandWords, dumpCommand } from '../src/examine/server-command.ts'
 import { refusalIn } from '../src/examine/server-program.ts'
 import type { Server } from '../src/examine/server.ts'
-import { byId, type Setting } from '../src/examine/setting.ts'
-import { tomlSettings } from '../src/examine/toml-settings.ts'
+import { byId, type Setting } from '../src/read/setting.ts'
+import { tomlSettings } from '../src/read/toml-settings.ts'
 
 const defaults = tomlSettings(
   `cluster-name = "localcluster"

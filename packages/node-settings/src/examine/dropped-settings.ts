@@ -1,5 +1,5 @@
 import { releasesBetween } from '@restate-preflight/core/host'
-import type { Path, Setting } from './setting.ts'
+import type { Path, Setting } from '../read/setting.ts'
 
 /** A setting that has lost its effect. */
 export interface Dropped {

@@ -1,5 +1,5 @@
 import type { Dump, Server } from './server.ts'
-import { isEmptyTable, leafOf, type Setting } from './setting.ts'
+import { isEmptyTable, leafOf, type Setting } from '../read/setting.ts'
 
 /**
  * The `candidates` among `settings` that the server does not read. A key in its dump is read. The dump lacks aliases and some defaults, so the other keys

@@ -1,6 +1,6 @@
 import { nearestWord } from '@restate-preflight/config'
 import type { Dump, Server } from './server.ts'
-import { idOf, leafOf, type Path, type Setting, tableOf } from './setting.ts'
+import { idOf, leafOf, type Path, type Setting, tableOf } from '../read/setting.ts'
 
 /** The keys that the user may have meant, for each ignored setting. There are several if nothing shows which one. */
 export const meantKeys = async (

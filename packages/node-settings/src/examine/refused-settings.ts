@@ -1,9 +1,9 @@
 import { nearestWord } from '@restate-preflight/config'
 import type { SettingProblem } from '../can-i/configure-report.ts'
 import { settingProblem } from '../can-i/examination.ts'
-import { isPublic, withoutValues } from './secrets.ts'
+import { isPublic, withoutValues } from '../read/secrets.ts'
 import type { Dump, ServerComplaint, Server } from './server.ts'
-import { isEmptyTable, keyFor, leafOf, type Setting, type SettingsById, tableOf } from './setting.ts'
+import { isEmptyTable, keyFor, leafOf, type Setting, type SettingsById, tableOf } from '../read/setting.ts'
 
 /** The settings that the server refuses, and the others. */
 export interface Sorted {

@@ -7,9 +7,9 @@ import { fileProblem, isProgramMissing, orNotWritten } from '@restate-preflight/
 import { execa } from 'execa'
 import { commandWords, dumpCommand, versionCommand } from './server-command.ts'
 import type { ServerComplaint, Server } from './server.ts'
-import { withoutValues } from './secrets.ts'
-import { byId, idOf, type Setting } from './setting.ts'
-import { tomlSettings, tomlText } from './toml-settings.ts'
+import { withoutValues } from '../read/secrets.ts'
+import { byId, idOf, type Setting } from '../read/setting.ts'
+import { tomlSettings, tomlText } from '../read/toml-settings.ts'
 
 /**
  * Runs the command in `--server`, only with `--version` and `--dump-config`. Disposing it ends its runs and deletes their files.

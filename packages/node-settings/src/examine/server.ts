@@ -1,4 +1,4 @@
-import type { Setting, SettingsById } from './setting.ts'
+import type { Setting, SettingsById } from '../read/setting.ts'
 
 /** The server program of Restate, as far as it can be asked without starting it. */
 export interface Server {

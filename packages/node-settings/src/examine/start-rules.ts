@@ -8,7 +8,7 @@ import type { SettingProblem } from '../can-i/configure-report.ts'
 import { settingProblem } from '../can-i/examination.ts'
 import { openPart } from '../read/launch.ts'
 import type { Configuration } from '../read/read-configuration.ts'
-import { byId, type SettingsById } from './setting.ts'
+import { byId, type SettingsById } from '../read/setting.ts'
 
 /** Why servers with these settings would exit at their start, or would not form one cluster. */
 export const startProblems = (

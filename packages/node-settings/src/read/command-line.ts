@@ -1,5 +1,5 @@
 import { assignment, type Launch, notUnderstood, openPart, type Place, type Variable } from './launch.ts'
-import { keyFor } from '../examine/setting.ts'
+import { keyFor } from './setting.ts'
 
 /** What shows whether a container runs the server. */
 export interface Container {

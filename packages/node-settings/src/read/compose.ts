@@ -11,7 +11,7 @@ import {
   needsCompose,
   unresolved,
 } from './compose-values.ts'
-import { isForServer } from '../examine/env-settings.ts'
+import { isForServer } from './env-settings.ts'
 import {
   assignment,
   at,
@@ -24,7 +24,7 @@ import {
   type TomlSource,
   type Variable,
 } from './launch.ts'
-import { shownPath } from '../examine/secrets.ts'
+import { shownPath } from './secrets.ts'
 import { documentsIn, stdin, textIn } from './settings-file.ts'
 
 /** The servers of a Compose file and its overrides. All paths start at the first file. */

@@ -1,6 +1,6 @@
 import type { Located } from '@restate-preflight/config'
 import { composeLaunches } from './compose.ts'
-import { variablesIn } from '../examine/env-settings.ts'
+import { variablesIn } from './env-settings.ts'
 import { helmLaunch } from './helm-values.ts'
 import { manifestLaunches } from './kubernetes.ts'
 import { at, type Launch, notUnderstood } from './launch.ts'

@@ -1,6 +1,6 @@
 import type { Located } from '@restate-preflight/config'
 import { type Container, flagsOf } from './command-line.ts'
-import { isForServer } from '../examine/env-settings.ts'
+import { isForServer } from './env-settings.ts'
 import { at, itemsOf, type Launch, notUnderstood, openPart, type Variable } from './launch.ts'
 
 /** The ways in which a container gets variables, apart from the texts in its `env`. */

@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs'
 import { type Located, pastLimit } from '@restate-preflight/config'
 import { placeOf } from '../can-i/examination.ts'
-import { settingsAmong } from '../examine/env-settings.ts'
+import { settingsAmong } from './env-settings.ts'
 import { formOf, type Input, serversIn } from './forms.ts'
 import { type Launch, nextTo, notUnderstood, orElse } from './launch.ts'
 import { noToml, readToml, type Toml } from './read-toml.ts'
-import { shownKey, shownPath } from '../examine/secrets.ts'
-import { byId, isEmptyTable } from '../examine/setting.ts'
+import { shownKey, shownPath } from './secrets.ts'
+import { byId, isEmptyTable } from './setting.ts'
 import { bytesOf, limits, pipedBytes, stdin, textOf } from './settings-file.ts'
 
 /** What the user has written for one server, without the settings that a later one overrides. */

@@ -4,9 +4,9 @@ import { ParseError } from 'toml-eslint-parser'
 import type { SettingProblem } from '../can-i/configure-report.ts'
 import { settingProblem } from '../can-i/examination.ts'
 import { notRendered } from './launch.ts'
-import type { Setting } from '../examine/setting.ts'
+import type { Setting } from './setting.ts'
 import { limits } from './settings-file.ts'
-import { maxNesting, tomlSettings } from '../examine/toml-settings.ts'
+import { maxNesting, tomlSettings } from './toml-settings.ts'
 
 export interface Toml {
   /** The TOML file with its text; null if there are only variables. */

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs'
 import { basename, isAbsolute, join, resolve } from 'node:path'
 import { flagsOf, wordsOf } from './command-line.ts'
 import { assignment, type Launch, notUnderstood, openPart, type Place, type Variable } from './launch.ts'
-import { shownPath } from '../examine/secrets.ts'
+import { shownPath } from './secrets.ts'
 import { matchesIn, type Source, stdin, textIn } from './settings-file.ts'
 
 /** Reads a unit with its drop-ins. As in systemd, files of variables override `Environment`, and an empty directive resets its list. */

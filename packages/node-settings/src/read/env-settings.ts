@@ -1,9 +1,9 @@
 import { PreflightError } from '@restate-preflight/core'
 import { placeOf } from '../can-i/examination.ts'
 import { idOf, pathOfVariable, type Setting } from './setting.ts'
-import { notRendered, notUnderstood, openPart, type Variable } from '../read/launch.ts'
+import { notRendered, notUnderstood, openPart, type Variable } from './launch.ts'
 import { shownKey } from './secrets.ts'
-import { matchesIn } from '../read/settings-file.ts'
+import { matchesIn } from './settings-file.ts'
 
 /** The settings in a file of variables, and why other variables that start with `RESTATE_` are left out. */
 export interface Variables {
