@@ -13,7 +13,7 @@ import {
   whenFailed,
   whenOutdated,
 } from './alerts/incidents.ts'
-import type { Ledger, AlertUpdate } from './alerts/ledger.ts'
+import type { Ledger, AlertUpdate } from './fleet/ledger.ts'
 import type { Receiver } from './alerts/receivers.ts'
 import type { ServeClock } from './clock.ts'
 import { clustersIn, maxAgeIn, type Outlines, profilesIn } from './fleet/outline.ts'

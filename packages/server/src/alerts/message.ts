@@ -2,7 +2,7 @@ import { waiverText } from '@restate-preflight/reporters'
 import type { Severity } from '@restate-preflight/core'
 import { type AlertFormat, elapsed, hourMs, instantOf } from '@restate-preflight/core/host'
 import { printable } from '@restate-preflight/reporters/formats'
-import { checkPath } from '../dashboard/paths.ts'
+import { checkPath } from '../paths.ts'
 import { type Alert, changeWordOf, titleOf } from './alert.ts'
 
 /** The body of a message with one or more alerts, the oldest first. `now` is the time by the clock of the receiver. */

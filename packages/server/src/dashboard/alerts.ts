@@ -2,7 +2,7 @@ import { elapsed } from '@restate-preflight/core/host'
 import { breakable, html, type Markup, printable, section } from '@restate-preflight/reporters/page'
 import { type Alert, changeWordOf, titleOf } from '../alerts/alert.ts'
 import type { DashboardPage, StatusTone } from './document.ts'
-import { runPath } from './paths.ts'
+import { runPath } from '../paths.ts'
 import { timeElement } from './time.ts'
 
 /** A part of the list of alerts, the newest first. */

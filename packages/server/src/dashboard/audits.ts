@@ -17,7 +17,7 @@ import {
   verdictTones,
 } from '@restate-preflight/reporters/page'
 import type { Audit, AuditPast } from '../audits.ts'
-import { runPath } from './paths.ts'
+import { runPath } from '../paths.ts'
 import { ageMarkup, timeElement, waitMarkup } from './time.ts'
 
 export interface ShownAudit extends Audit {

@@ -17,7 +17,7 @@ import type { Past } from '../timeline.ts'
 import { type AlertList, alertsSection } from './alerts.ts'
 import type { DashboardPage, StatusTone } from './document.ts'
 import { endOf, lane } from './lane.ts'
-import { clusterPath } from './paths.ts'
+import { clusterPath } from '../paths.ts'
 import { ageMarkup } from './time.ts'
 
 export interface OverviewRow {

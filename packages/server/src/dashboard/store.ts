@@ -22,7 +22,7 @@ import type { StorePast } from '../store-past.ts'
 import type { ClusterSummary } from '../summary.ts'
 import type { DashboardPage, StatusTone } from './document.ts'
 import { checkedAt } from './overview.ts'
-import { checkPath, clusterPath } from './paths.ts'
+import { checkPath, clusterPath } from '../paths.ts'
 import { periodLinks, timeElement } from './time.ts'
 import { comparedTrends } from './trends.ts'
 

@@ -16,7 +16,7 @@ import type { Availability } from '../availability.ts'
 import type { ClusterSummary } from '../summary.ts'
 import type { DashboardTimeline } from '../timeline.ts'
 import { endOf, lane } from './lane.ts'
-import { runPath } from './paths.ts'
+import { runPath } from '../paths.ts'
 import { serviceLanes } from './service-lanes.ts'
 import { periodLinks, timeElement } from './time.ts'
 
