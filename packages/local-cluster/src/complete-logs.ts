@@ -1,4 +1,4 @@
-import { untilNoComplaint } from './harness/until.ts'
+import { untilNoComplaint } from './until.ts'
 import type { LocalCluster } from './types.ts'
 
 /**

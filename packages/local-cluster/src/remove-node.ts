@@ -1,4 +1,4 @@
-import { untilNoComplaint } from './harness/until.ts'
+import { untilNoComplaint } from './until.ts'
 import { failed } from './restatectl.ts'
 import type { LocalCluster } from './types.ts'
 

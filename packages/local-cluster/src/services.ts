@@ -7,7 +7,7 @@ import {
 } from 'node:http2'
 import { createEndpointHandler } from '@restatedev/restate-sdk'
 import { findFreePorts } from './free-ports.ts'
-import { until } from './harness/until.ts'
+import { until } from './until.ts'
 import type { LocalNode } from './types.ts'
 
 /** A running endpoint with services, which can be registered in clusters. */

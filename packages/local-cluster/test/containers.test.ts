@@ -2,7 +2,7 @@ import { execa } from 'execa'
 import { readdir } from 'node:fs/promises'
 import { describe, expect, it } from 'vitest'
 import { defaultVersion, startCluster, whyNoContainers } from '../src/index.ts'
-import { within } from '../src/harness/until.ts'
+import { within } from '../src/until.ts'
 import { answersHealth, temporaryDirectory } from './observe.ts'
 import { runAbandonedParent } from './run-abandoned-parent.ts'
 

@@ -2,7 +2,7 @@ import { readdir, readFile } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
 import { startCluster } from '../src/index.ts'
-import { within } from '../src/harness/until.ts'
+import { within } from '../src/until.ts'
 import { processExists, temporaryDirectory } from './observe.ts'
 import { runAbandonedParent } from './run-abandoned-parent.ts'
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { findFreePorts } from '../free-ports.ts'
-import { until } from './until.ts'
+import { until } from '../until.ts'
 
 export interface EtcdServer extends AsyncDisposable {
   /** Stops answering without closing its connections. */

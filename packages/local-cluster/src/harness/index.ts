@@ -14,7 +14,7 @@ export { startReceiver } from './receiver.ts'
 export { type Relay, startRelay } from './relay.ts'
 export { skippedFor } from '../skip.ts'
 export { Tally } from './tally.ts'
-export { within, untilNoComplaint, until } from './until.ts'
+export { within, untilNoComplaint, until } from '../until.ts'
 export {
   type Call,
   type Intervention,

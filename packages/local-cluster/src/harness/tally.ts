@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import type { LocalNode } from '../types.ts'
-import { within } from './until.ts'
+import { within } from '../until.ts'
 
 type Ingress = Pick<LocalNode, 'name' | 'running' | 'ingressUrl'>
 
