@@ -1,6 +1,6 @@
 import { facts, nodeKey, valueOf, type Snapshot } from '@restate-preflight/core'
 import { parseAddress, type Address, type AddressMap } from './address.ts'
-import { dialableAddressOf, dialable } from './collect/registered-address.ts'
+import { dialableAddressOf, dialable } from './registered-address.ts'
 import type { ClusterOptions } from './options.ts'
 import type { Way } from './passage.ts'
 

@@ -7,7 +7,7 @@ import {
   valueOf,
 } from '@restate-preflight/core'
 import { actionsFor, describeNewerVersion, withFacts } from '@restate-preflight/core/host'
-import { undecodable } from './assemble/fact-of-reply.ts'
+import { undecodable } from './transport/fact-of-reply.ts'
 
 /** The errors that a changed table or format causes: a query that fails or is refused, and a value or reply that cannot be decoded. */
 const codes = new Set(['RP4021', 'RP2422', 'RP5001', 'RP5002'])

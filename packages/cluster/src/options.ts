@@ -1,6 +1,6 @@
 import type { Gateway, LargeValues } from '@restate-preflight/core/host'
 import type { Address, AddressMap } from './address.ts'
-import type { AdminEndpoint } from './admin/exchange.ts'
+import type { AdminEndpoint } from './http/exchange.ts'
 import type { TlsMaterial } from './tls.ts'
 
 /** How to connect to a cluster. Times are in milliseconds. */

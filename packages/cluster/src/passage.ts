@@ -1,7 +1,7 @@
 import type { ErrorRecord } from '@restate-preflight/core'
 import { errorKind, type Gateway, type Passage } from '@restate-preflight/core/host'
 import type { Address } from './address.ts'
-import { dialable } from './collect/registered-address.ts'
+import { dialable } from './registered-address.ts'
 
 /** How a gateway reaches a port of a node: a passage, why there is none, or undefined to connect directly. */
 export type Way = Passage<AbortSignal> | ErrorRecord | undefined

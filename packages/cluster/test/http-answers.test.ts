@@ -2,7 +2,7 @@ import { createServer as createHttp1 } from 'node:http'
 import { createServer as createHttp2 } from 'node:http2'
 import { createServer as createTcp, type AddressInfo, type Server } from 'node:net'
 import { afterEach, expect, it } from 'vitest'
-import { openHttpClient } from '../src/http/index.ts'
+import { openHttpClient } from '../src/collectors/index.ts'
 
 const servers: Server[] = []
 afterEach(() => {

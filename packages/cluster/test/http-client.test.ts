@@ -4,7 +4,7 @@ import type { AddressInfo, Server } from 'node:net'
 import { json } from 'node:stream/consumers'
 import { PreflightError } from '@restate-preflight/core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { openHttpClient, type HttpClientOptions } from '../src/http/http-client.ts'
+import { openHttpClient, type HttpClientOptions } from '../src/collectors/http-client.ts'
 import { closedPort } from './support/fake-node.ts'
 
 const servers: Server[] = []

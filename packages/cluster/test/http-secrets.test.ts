@@ -2,7 +2,7 @@ import { createServer } from 'node:http'
 import { PreflightError, type HttpRequest } from '@restate-preflight/core'
 import type { Json } from '@restate-preflight/core/model'
 import { describe, expect, it } from 'vitest'
-import { openHttpClient } from '../src/http/index.ts'
+import { openHttpClient } from '../src/collectors/index.ts'
 import { closedPort } from './support/fake-node.ts'
 import { serving } from './support/serving.ts'
 

@@ -5,7 +5,7 @@ import type { TLSSocket, TlsOptions } from 'node:tls'
 import { fileURLToPath } from 'node:url'
 import { PreflightError } from '@restate-preflight/core'
 import { describe, expect, it } from 'vitest'
-import { openHttpClient } from '../src/http/index.ts'
+import { openHttpClient } from '../src/collectors/index.ts'
 import { readTlsFiles, type TlsMaterial } from '../src/index.ts'
 import { serving } from './support/serving.ts'
 

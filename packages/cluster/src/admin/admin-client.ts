@@ -1,6 +1,6 @@
 import { PreflightError, type ErrorCode } from '@restate-preflight/core'
 import { errorText } from './error-text.ts'
-import { openExchange, type AdminEndpoint, type AdminReply } from './exchange.ts'
+import { openExchange, type AdminEndpoint, type AdminReply } from '../http/exchange.ts'
 
 /** Reads from one Admin API. Each request has a deadline, and rejects with a PreflightError that does not contain the token. */
 export interface AdminClient extends Disposable {

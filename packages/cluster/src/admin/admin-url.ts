@@ -8,7 +8,7 @@ import {
   withoutCredentials,
 } from '@restate-preflight/core/host'
 import { readText } from '../read-text.ts'
-import type { AdminEndpoint } from './exchange.ts'
+import type { AdminEndpoint } from '../http/exchange.ts'
 
 const defaultPort = 9070
 

@@ -1,10 +1,10 @@
 import type { AdminApi } from '@restate-preflight/core/model'
 import type { Contact } from '../collect/contact.ts'
-import { dialable } from '../collect/registered-address.ts'
+import { dialable } from '../registered-address.ts'
 import { withPort } from '../listener-address.ts'
 import { closedAfterMs, type ClusterOptions } from '../options.ts'
 import { type AdminClient, openAdminClient } from './admin-client.ts'
-import type { AdminEndpoint } from './exchange.ts'
+import type { AdminEndpoint } from '../http/exchange.ts'
 import { once } from './once.ts'
 import { readAdminApi } from './read-services.ts'
 

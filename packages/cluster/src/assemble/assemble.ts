@@ -2,8 +2,8 @@ import { facts, type Fact, type FactDefinition, type Snapshot } from '@restate-p
 import { snapshotFormat, snapshotSchemaVersion } from '@restate-preflight/core/host'
 import type { AllCollected } from '../collect/admin-readers.ts'
 import { putClusterFacts } from './cluster-facts.ts'
-import { factOfReply, unavailable } from './fact-of-reply.ts'
-import { membersOf } from './members.ts'
+import { factOfReply, unavailable } from '../transport/fact-of-reply.ts'
+import { membersOf } from '../collect/members.ts'
 import { factsOfRoles, putNodeFacts, unlessOutOfReach } from './node-facts.ts'
 
 /** Builds the snapshot from the collected data. Pure. */

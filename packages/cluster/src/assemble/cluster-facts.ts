@@ -18,10 +18,10 @@ import type { NodeReplies, Route } from '../collect/contact.ts'
 import { bodyOf } from '../collect/decoding.ts'
 import { mostTelling, type StoreRead } from '../collect/read-through-any.ts'
 import { mapReply, type Reply } from '../transport/reply.ts'
-import { digestOf, factOfReply, notRead, unavailable, undecodable } from './fact-of-reply.ts'
-import { newest, type SnapshotMembers } from './members.ts'
-import { writeCountsFact } from './write-counts.ts'
-import { crashingReplicasOf } from './crashing-replicas.ts'
+import { digestOf, factOfReply, notRead, unavailable, undecodable } from '../transport/fact-of-reply.ts'
+import { newest, type SnapshotMembers } from '../collect/members.ts'
+import { writeCountsFact } from '../collect/write-counts.ts'
+import { crashingReplicasOf } from '../collect/crashing-replicas.ts'
 
 type Put = (fact: FactDefinition<unknown>, subject: string, value: Fact<unknown>) => void
 

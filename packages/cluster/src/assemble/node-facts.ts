@@ -13,8 +13,8 @@ import type { MetadataValue, NodesConfiguration } from '@restate-preflight/core/
 import type { Collected } from '../collect/collected.ts'
 import type { NodeReplies } from '../collect/contact.ts'
 import type { Reply } from '../transport/reply.ts'
-import { digestOf, factOfReply, unavailable, undecodable } from './fact-of-reply.ts'
-import type { SnapshotMember, SnapshotMembers } from './members.ts'
+import { digestOf, factOfReply, unavailable, undecodable } from '../transport/fact-of-reply.ts'
+import type { SnapshotMember, SnapshotMembers } from '../collect/members.ts'
 
 type Put = (fact: FactDefinition<unknown>, subject: string, value: Fact<unknown>) => void
 

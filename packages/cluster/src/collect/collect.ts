@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
 import type { LaterKey } from '@restate-preflight/core/model'
-import { membersOf } from '../assemble/members.ts'
+import { membersOf } from './members.ts'
 import { createLimiter } from '../transport/limiter.ts'
 import { createMeter } from '../transport/meter.ts'
 import type { Versioned } from './collected.ts'

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import type { MetadataValue } from '@restate-preflight/core/model'
 import { createDecoders } from '@restate-preflight/wire'
 import { fitsInMemory } from '../memory.ts'
-import { unpack } from '../metadata/unpack.ts'
+import { unpack } from './unpack.ts'
 
 /** Caches and store use the same digest, so that equal values can be recognized. */
 const fresh = createDecoders({

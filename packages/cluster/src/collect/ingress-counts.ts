@@ -2,7 +2,7 @@ import { clusterSubject, factOf, facts, type Snapshot } from '@restate-preflight
 import { parseByteSize } from '@restate-preflight/core/helpers'
 import { withFacts } from '@restate-preflight/core/host'
 import type { IngressCounts } from '@restate-preflight/core/model'
-import type { SnapshotMembers } from '../assemble/members.ts'
+import type { SnapshotMembers } from './members.ts'
 import { parseMetrics } from '../metrics/parse-metrics.ts'
 import type { Collection } from './collection.ts'
 import { nodeNameIn } from './names.ts'

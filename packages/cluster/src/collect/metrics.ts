@@ -1,13 +1,13 @@
 import { errorRecord, facts } from '@restate-preflight/core'
 import type { NodeMetrics } from '@restate-preflight/core/model'
-import type { SnapshotMembers } from '../assemble/members.ts'
-import { needsWriteCounts } from '../assemble/write-counts.ts'
+import type { SnapshotMembers } from './members.ts'
+import { needsWriteCounts } from './write-counts.ts'
 import { nodeMetricsOf } from '../metrics/node-metrics.ts'
 import type { Reply } from '../transport/reply.ts'
 import type { Collection } from './collection.ts'
 import type { Contact } from './contact.ts'
 import { nodeNameIn } from './names.ts'
-import { inactiveReplicas } from '../assemble/crashing-replicas.ts'
+import { inactiveReplicas } from './crashing-replicas.ts'
 
 type Asking = Pick<Collection, 'call'>
 

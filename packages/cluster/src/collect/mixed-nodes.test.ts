@@ -2,7 +2,7 @@
 import { facts } from '@restate-preflight/core'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { expect, it, vi } from 'vitest'
-import type { SnapshotMembers } from '../assemble/members.ts'
+import type { SnapshotMembers } from './members.ts'
 import { readThroughAdmin } from './admin-readers.ts'
 import type { Collection } from './collection.ts'
 import type { Contact } from './contact.ts'

@@ -5,7 +5,7 @@ import { bodyOfReply, type Collection } from './collection.ts'
 import { createContact, fingerprintOf, type Contact } from './contact.ts'
 import type { NodeQuestions } from './plan.ts'
 import { readNode } from './read-node.ts'
-import { dialableAddressOf, dialable } from './registered-address.ts'
+import { dialableAddressOf, dialable } from '../registered-address.ts'
 import { sleep } from './signals.ts'
 
 /** An address can be recognized as an alias of a registered one only after GetIdent. */

@@ -2,7 +2,7 @@ import { createServer, type IncomingHttpHeaders } from 'node:http'
 import { listen } from '@restate-preflight/local-cluster/harness'
 import { expect, it } from 'vitest'
 import { createMeter } from '../transport/meter.ts'
-import type { SnapshotMembers } from '../assemble/members.ts'
+import type { SnapshotMembers } from './members.ts'
 import type { Collection } from './collection.ts'
 import { askHealth, healthUrls, readStoreHealth } from './store-health.ts'
 

@@ -2,7 +2,7 @@
  * The reads of `calls`, `can-i register` and `can-i remove deployment`. They have their own entry point, which plugins do not get.
  * @packageDocumentation
  */
-export { parseProxy } from '../admin/proxy.ts'
+export { parseProxy } from '../http/proxy.ts'
 export { readBothManifests } from './both-manifests.ts'
 export { openCallReader } from './call-reader.ts'
 export { type Candidate, parseDeploymentAddress } from './candidate.ts'

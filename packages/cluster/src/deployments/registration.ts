@@ -5,7 +5,7 @@ import {
   toErrorRecord,
 } from '@restate-preflight/core/host'
 import type { AdminClient } from '../admin/admin-client.ts'
-import type { AdminEndpoint } from '../admin/exchange.ts'
+import type { AdminEndpoint } from '../http/exchange.ts'
 import type { Candidate } from './candidate.ts'
 import { latestIn } from './contracts.ts'
 import { dryRun } from './dry-run.ts'

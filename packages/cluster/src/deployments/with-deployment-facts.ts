@@ -8,7 +8,7 @@ import {
 } from '@restate-preflight/core'
 import { collectedAt, deploymentFacts, withFacts } from '@restate-preflight/core/host'
 import { openAdminClient, type AdminClient } from '../admin/admin-client.ts'
-import type { AdminEndpoint } from '../admin/exchange.ts'
+import type { AdminEndpoint } from '../http/exchange.ts'
 import { queries } from '../admin/queries.ts'
 import { rowsOf } from '../admin/read-services.ts'
 import { recordOf } from '../admin/with-services.ts'

@@ -7,7 +7,7 @@ import {
   modifiedAtOf,
 } from '@restate-preflight/core/host'
 import { codecName, decodeMetadataValue, type DecodedValue, toCachedValue } from '@restate-preflight/wire'
-import { digestOf } from '../assemble/fact-of-reply.ts'
+import { digestOf } from '../transport/fact-of-reply.ts'
 import { decoders } from '../collect/decoding.ts'
 import { fitsInMemory } from '../memory.ts'
 

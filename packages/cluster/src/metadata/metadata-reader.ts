@@ -9,7 +9,7 @@ import {
 import type { MetadataAt, MetadataNode, VersionCell } from '@restate-preflight/core/host'
 import { rpcs, toIdent, type VersionedValue } from '@restate-preflight/wire'
 import { assemble } from '../assemble/assemble.ts'
-import { membersOf, type SnapshotMember } from '../assemble/members.ts'
+import { membersOf, type SnapshotMember } from '../collect/members.ts'
 import type { AllCollected } from '../collect/admin-readers.ts'
 import type { Contact, Route } from '../collect/contact.ts'
 import { mostTelling, readThroughAny } from '../collect/read-through-any.ts'

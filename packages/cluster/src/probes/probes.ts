@@ -20,7 +20,7 @@ import {
   withFacts,
 } from '@restate-preflight/core/host'
 import type { CallProbes, IngressProbes, ProbedPartition } from '@restate-preflight/core/model'
-import { unavailable } from '../assemble/fact-of-reply.ts'
+import { unavailable } from '../transport/fact-of-reply.ts'
 import { openListener } from '../listener-address.ts'
 import { closedAfterMs, type ClusterOptions } from '../options.ts'
 import { isBlocked, type Way } from '../passage.ts'

@@ -1,7 +1,7 @@
 import { errorRecord, type ErrorRecord, type Fact, type MetadataDigest } from '@restate-preflight/core'
 import type { DecodeFailure, Instant, MetadataValue } from '@restate-preflight/core/model'
 import type { Collected } from '../collect/collected.ts'
-import type { Reply } from '../transport/reply.ts'
+import type { Reply } from './reply.ts'
 
 /** A reply as a fact; `node` is the key of the node that answered. */
 export const factOfReply = <T>(reply: Reply<T>, node: string | null): Fact<T> =>

@@ -1,6 +1,6 @@
 import { errorRecord, type ErrorRecord } from '@restate-preflight/core'
 import type { NodesConfiguration, RegisteredNode } from '@restate-preflight/core/model'
-import { fingerprintOf, type Contact } from '../collect/contact.ts'
+import { fingerprintOf, type Contact } from './contact.ts'
 
 /**
  * The contacts that belong to another cluster although their address is in `nodes_config`, with the error of the registered node.

@@ -1,9 +1,9 @@
 import { errorRecord, nodeKey, nodeName, type ErrorCode, type Fact } from '@restate-preflight/core'
 import type { NodeSettings, RegisteredNode } from '@restate-preflight/core/model'
-import type { Collected } from '../collect/collected.ts'
-import type { SettingsRead } from '../collect/settings.ts'
+import type { Collected } from './collected.ts'
+import type { SettingsRead } from './settings.ts'
 import { isBrokenOff, peerTexts } from '../errors/services.ts'
-import { factOfReply, unavailable } from './fact-of-reply.ts'
+import { factOfReply, unavailable } from '../transport/fact-of-reply.ts'
 import type { SnapshotMembers } from './members.ts'
 
 /** The settings of a registered node, or why they are unknown. */

@@ -1,5 +1,5 @@
 import { actionsFor } from '@restate-preflight/core/host'
-import type { Contact } from '../collect/contact.ts'
+import type { Contact } from './contact.ts'
 import { expect, it } from 'vitest'
 import { settingsFact } from './settings-fact.ts'
 

@@ -1,10 +1,10 @@
 import { compareText, nodeKey, type ErrorRecord, type NodeEntry } from '@restate-preflight/core'
 import type { MetadataValue, NodesConfiguration, RegisteredNode } from '@restate-preflight/core/model'
-import { dialableAddressOf } from '../collect/registered-address.ts'
-import type { Collected } from '../collect/collected.ts'
-import { fingerprintOf, ownContacts, type Contact } from '../collect/contact.ts'
-import { mostTelling, type StoreRead } from '../collect/read-through-any.ts'
-import { bodyOfReply } from '../collect/collection.ts'
+import { dialableAddressOf } from '../registered-address.ts'
+import type { Collected } from './collected.ts'
+import { fingerprintOf, ownContacts, type Contact } from './contact.ts'
+import { mostTelling, type StoreRead } from './read-through-any.ts'
+import { bodyOfReply } from './collection.ts'
 import { contactsOfOthers } from './other-cluster.ts'
 
 /** A node of the snapshot, and the contact that its facts were read through. */

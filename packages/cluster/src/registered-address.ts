@@ -1,5 +1,5 @@
 import type { RegisteredNode } from '@restate-preflight/core/model'
-import { parseAddress, type Address } from '../address.ts'
+import { parseAddress, type Address } from './address.ts'
 
 /** The advertised address of a node; null if it cannot be used from here (a relative path of a Unix socket). */
 export const dialableAddressOf = ({ address }: RegisteredNode): Address | null => dialable(address)

@@ -1,8 +1,8 @@
 import { errorRecord, type Fact, hasExternalMetadataStore } from '@restate-preflight/core'
 import { collectedAt } from '@restate-preflight/core/host'
 import type { WritesOfNode } from '@restate-preflight/core/model'
-import type { Collected } from '../collect/collected.ts'
-import { factOfReply, unavailable } from './fact-of-reply.ts'
+import type { Collected } from './collected.ts'
+import { factOfReply, unavailable } from '../transport/fact-of-reply.ts'
 import type { SnapshotMembers } from './members.ts'
 
 type Members = Pick<SnapshotMembers, 'members'>

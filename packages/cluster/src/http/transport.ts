@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders } from 'node:http'
 import { urlToHttpOptions } from 'node:url'
 import { codeOf, type Passage } from '@restate-preflight/core/host'
 import type { Dispatcher } from 'undici'
-import { type FailedRequest, openAgent, request } from '../http/request.ts'
+import { type FailedRequest, openAgent, request } from './request.ts'
 import { alsoTrusting, type TlsMaterial, tlsOptions } from '../tls.ts'
 import type { Proxies } from './proxy.ts'
 

@@ -2,7 +2,7 @@ import { constants, zstdCompressSync } from 'node:zlib'
 import { decodeMetadataValue } from '@restate-preflight/wire'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { contentOf } from './content.ts'
+import { contentOf } from '../metadata/content.ts'
 import { unpack } from './unpack.ts'
 
 /** Version 2 as Restate 1.8.1 has stored it: two deployments with the header `Bearer hunter2-token`. */
