@@ -5,7 +5,7 @@ import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simu
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { checkAll, configuredClusters, inParallel } from '../src/check/all-clusters.ts'
 import { openRecorder } from '../src/history/recorder.ts'
-import { prepare } from '../src/check/prepare.ts'
+import { prepare } from '../src/plugins/prepare.ts'
 import { showProgress } from '../src/output/progress.ts'
 import { openAll } from '../src/commands/status/open.ts'
 import { temporaryFolder } from './folder.ts'

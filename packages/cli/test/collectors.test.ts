@@ -18,7 +18,7 @@ import {
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { resolveSettings } from '@restate-preflight/config'
-import { collecting } from '../src/check/own-facts.ts'
+import { collecting } from '../src/connect/own-facts.ts'
 import { temporaryFolder } from './folder.ts'
 
 const defaults = resolveSettings({

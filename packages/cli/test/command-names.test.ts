@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { commandNames } from '../src/running/command-names.ts'
+import { commandNames } from '../src/help/command-names.ts'
 import { commands } from '../src/commands.ts'
 
 describe('command names', () => {

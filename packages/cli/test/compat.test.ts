@@ -17,7 +17,7 @@ beforeEach(() => {
 })
 
 const translate = async (line: string): Promise<string> =>
-  (await import('../src/compat/command-line.ts')).translateCommandLine(line.split(' ')).join(' ')
+  (await import('../src/dispatch/command-line.ts')).translateCommandLine(line.split(' ')).join(' ')
 const translateConfig = async (config: object): Promise<unknown> =>
   (await import('../src/compat/config.ts')).translateConfig(config, { file: '/etc/a.yaml', label: 'a.yaml' })
 const release = (name: string): Buffer =>
@@ -124,7 +124,7 @@ describe('an earlier configuration', () => {
 
   it('has a lower priority than profiles, variables and flags', async () => {
     const { baselineFile, gatesOnNew } = await import('../src/compat/earlier-settings.ts')
-    const { translateEnvironment } = await import('../src/compat/command-line.ts')
+    const { translateEnvironment } = await import('../src/dispatch/command-line.ts')
     const profiles = { base: { gateOn: 'all' }, strict: { extends: 'base' }, audit: { extends: 'audit' } }
     await translateConfig({ baseline: 'file.json', gateOn: 'new', profiles })
     expect([baselineFile(), gatesOnNew('audit'), gatesOnNew('strict')]).toEqual([
@@ -244,7 +244,7 @@ it('runs `waiver prune` of earlier versions', async () => {
   }
   writeFileSync(file, JSON.stringify({ waivers: [waiver] }))
   using _stdout = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
-  const { runCommandLine } = await import('../src/compat/command-line.ts')
+  const { runCommandLine } = await import('../src/dispatch/command-line.ts')
   const pjson = { name: 'test', version: '0.0.0', oclif: {} }
   await runCommandLine(['waiver', 'prune', '--waivers', file], { root: folder.path, pjson })
   expect(readFileSync(file, 'utf8')).not.toContain('past')

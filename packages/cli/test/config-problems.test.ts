@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises'
 import { inspectConfig } from '@restate-preflight/config'
 import { toErrorRecord } from '@restate-preflight/core/host'
 import { expect, it } from 'vitest'
-import { validConfig } from '../src/settings/config-problems.ts'
+import { validConfig } from '../src/plugins/config-problems.ts'
 import { temporaryFolder } from './folder.ts'
 
 const problemsIn = async (text: string): Promise<string> => {

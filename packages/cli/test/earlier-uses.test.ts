@@ -5,7 +5,7 @@ import type { Config } from '@restate-preflight/core'
 import { describe, expect, it, vi } from 'vitest'
 import { addedAfter } from '../src/compat/added-checks.ts'
 import { expectedIn, parseAnyReport } from '../src/compat/files.ts'
-import { prepare, prepareForRestart, wantedOf } from '../src/check/prepare.ts'
+import { prepare, prepareForRestart, wantedOf } from '../src/plugins/prepare.ts'
 import { withNodes, withTargetFor } from '../src/connect/with-nodes.ts'
 
 interface Use {

@@ -1,7 +1,7 @@
 import { resolveSettings } from '@restate-preflight/config'
 import { type Config, defineCheck, definePlugin, facts, type Plugin } from '@restate-preflight/core'
 import { expect, it } from 'vitest'
-import { prepare } from '../src/check/prepare.ts'
+import { prepare } from '../src/plugins/prepare.ts'
 
 const rule = { should: 'it holds', run: () => undefined }
 const acme = definePlugin('acme', [

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { spawn as spawnOnTerminal } from '@lydell/node-pty'
 import { describe, expect, it, vi } from 'vitest'
-import { repeatedSignalMs } from '../src/running/signals.ts'
+import { repeatedSignalMs } from '../src/processes/signals.ts'
 
 const host = [
   '--conditions=@restate-preflight/source',

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { subjectOf } from '../src/commands/can-i/subject.ts'
 import { questionIn, questions } from '../src/help/questions.ts'
 import { commandGroups } from '../src/help/tasks.ts'
-import { commandNames } from '../src/running/command-names.ts'
+import { commandNames } from '../src/help/command-names.ts'
 
 it('every command belongs to a task', () => {
   expect(new Set(Object.values(commandGroups).flat())).toEqual(

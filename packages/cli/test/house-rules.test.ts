@@ -8,7 +8,7 @@ import { clusterBuilder, service } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { checkCluster } from '../src/check/check-cluster.ts'
-import { prepare, prepareForGate } from '../src/check/prepare.ts'
+import { prepare, prepareForGate } from '../src/plugins/prepare.ts'
 import { trackStrayErrors } from '../src/plugins/stray-errors.ts'
 
 const rule = { id: 'acme/rule', should: 'it holds', settleMs: 0 } as const

@@ -6,7 +6,7 @@ import { checkCluster } from '../src/check/check-cluster.ts'
 import { openRecorder } from '../src/history/recorder.ts'
 import { throughKnownNodes } from '../src/connect/known-nodes.ts'
 import { openOrExplain } from '../src/connect/open-or-explain.ts'
-import { prepare } from '../src/check/prepare.ts'
+import { prepare } from '../src/plugins/prepare.ts'
 import { temporaryFolder } from './folder.ts'
 
 const config = { config: {}, file: null, directory: '/', origin: 'none', source: null } as const

@@ -3,7 +3,7 @@ import { facts, type Message } from '@restate-preflight/core'
 import { costOf, foundationFacts, neededFacts, typicalSize } from '@restate-preflight/core/host'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
-import { prepare, prepareForRestart } from '../src/check/prepare.ts'
+import { prepare, prepareForRestart } from '../src/plugins/prepare.ts'
 import { judge } from './judge.ts'
 
 /** Partition 0 moves from N1 and N2 to N1 and N3. */

@@ -2,7 +2,7 @@ import { resolveSettings } from '@restate-preflight/config'
 import type { Finding } from '@restate-preflight/core'
 import { historyAt } from '@restate-preflight/history'
 import { expect, it } from 'vitest'
-import { prepare } from '../src/check/prepare.ts'
+import { prepare } from '../src/plugins/prepare.ts'
 import { scheduleOf } from '../src/commands/serve/schedule.ts'
 import { temporaryFolder } from './folder.ts'
 

@@ -10,7 +10,7 @@ import {
 import { recordedSource, type Report, type Waiver } from '@restate-preflight/engine'
 import { historyAt } from '@restate-preflight/history'
 import { checkCluster } from '../src/check/check-cluster.ts'
-import { prepare } from '../src/check/prepare.ts'
+import { prepare } from '../src/plugins/prepare.ts'
 import { recorderIn } from '../src/history/recorder.ts'
 
 /** Few enough to count by hand. The last check of consistency only runs with a history. */

@@ -4,7 +4,7 @@ import { parseRecording } from '@restate-preflight/core/host'
 import { formatNames } from '@restate-preflight/reporters/formats'
 import { describe, expect, it } from 'vitest'
 import { builtinPlugins } from '../src/plugins/builtin-plugins.ts'
-import { writeFormats } from '../src/output/write-formats.ts'
+import { writeFormats } from '../src/reports/write-formats.ts'
 import { temporaryFolder } from './folder.ts'
 import { judge } from './judge.ts'
 

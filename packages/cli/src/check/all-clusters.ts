@@ -4,7 +4,7 @@ import { type AllClustersReport, allClustersReport } from '@restate-preflight/en
 import { checkCluster, type CheckClusterInput } from './check-cluster.ts'
 import type { Recorder } from '../history/recorder.ts'
 import { openOrExplain } from '../connect/open-or-explain.ts'
-import type { Prepared } from './prepare.ts'
+import type { Prepared } from '../plugins/prepare.ts'
 import type { Progress } from '../output/progress.ts'
 
 /**

@@ -1,9 +1,9 @@
 import type { LoadedConfig, Settings } from '@restate-preflight/config'
 import { abortCause, type Report, type RunResult, signalExitCode } from '@restate-preflight/engine'
 import { type RunFlags, startRun } from '../running/command-run.ts'
-import { deliverSignals } from '../running/signals.ts'
+import { deliverSignals } from '../processes/signals.ts'
 import { checkCluster, type CheckClusterInput } from './check-cluster.ts'
-import { waiversOf } from './prepare.ts'
+import { waiversOf } from '../plugins/prepare.ts'
 
 /** What `check` and `gate` know once their command line is parsed and their plugins are loaded. */
 export interface CheckRequest extends Pick<CheckClusterInput, 'prepared' | 'tool' | 'policy' | 'earlier'> {

@@ -9,7 +9,7 @@ import {
 } from '@restate-preflight/engine'
 import { guardsAmong } from '@restate-preflight/engine/parts'
 import { loadBuiltinPlugins } from '../plugins/builtin-plugins.ts'
-import { prepareForRestart } from './prepare.ts'
+import { prepareForRestart } from '../plugins/prepare.ts'
 
 /** Runs the checks of `can-i` that can forbid restarts on what a command has already read. */
 export const examineRestarts = async (

@@ -1,6 +1,6 @@
 import type { RunInput, WaiverSet } from '@restate-preflight/engine'
 import type { Settings } from '@restate-preflight/config'
-import type { Prepared } from './prepare.ts'
+import type { Prepared } from '../plugins/prepare.ts'
 
 /** The options for all runs of a command, as used by runChecks. */
 export type Judging = Pick<

@@ -4,7 +4,7 @@ import type { CheckReport, Report } from '@restate-preflight/engine'
 import { requireCustomChecks } from '../plugins/custom-plugins.ts'
 import { isLeftOutOnPurpose } from '../plugins/left-out.ts'
 import { yamlValue } from '../settings/yaml-value.ts'
-import type { Prepared } from './prepare.ts'
+import type { Prepared } from '../plugins/prepare.ts'
 
 /** Adds the checks that the configuration requires, but that have no result. This does not change the result of the gate. */
 export const withSkippedRequired = (given: Report, prepared: Prepared, settings: Settings): Report => {

@@ -20,7 +20,7 @@ import {
 } from '../flags/flags.ts'
 import { withTargetFor } from '../connect/with-nodes.ts'
 import { outputsForAll, parseOutputs, writeOutput } from '../output/outputs.ts'
-import { prepare, waiversOf } from '../check/prepare.ts'
+import { prepare, waiversOf } from '../plugins/prepare.ts'
 import { readRecording } from '../connect/source.ts'
 
 export default class Check extends PreflightCommand {
@@ -109,7 +109,7 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
       earlier,
     })
     notices.settle(report.gate.passed)
-    const { publishReport, sayResult } = await import('../output/write-formats.ts')
+    const { publishReport, sayResult } = await import('../reports/write-formats.ts')
     const failures = await publishReport(outputs, report, { flags, plugins: prepared.plugins })
     await sayResult(outputs, report, { flags, failures })
     // Last, because an error must not prevent the reports.
@@ -146,7 +146,7 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     progress.done()
     notices.settle(report.exitCode === 0)
     process.exitCode = report.exitCode
-    const { sayUnwritten, sayResult, writeAllClusters } = await import('../output/write-formats.ts')
+    const { sayUnwritten, sayResult, writeAllClusters } = await import('../reports/write-formats.ts')
     const completed = run.completed(report)
     const failures = await writeAllClusters(outputs, completed, { flags, stdout: streams.stdout })
     await sayResult(outputs, completed, { flags, failures })

@@ -4,7 +4,7 @@ import { checkCostText, pluginOf } from '@restate-preflight/core/host'
 import { PreflightCommand } from '../running/base-command.ts'
 import { configFlags, judgementFlags, outputFlags } from '../flags/flags.ts'
 import { parseOutputs, writeReport } from '../output/outputs.ts'
-import { prepare } from '../check/prepare.ts'
+import { prepare } from '../plugins/prepare.ts'
 import { standardStreams } from '../output/streams.ts'
 
 export default class ChecksList extends PreflightCommand {

@@ -2,10 +2,10 @@ import { inspectConfig } from '@restate-preflight/config'
 import { counted } from '@restate-preflight/core'
 import { PreflightCommand } from '../running/base-command.ts'
 import { translateConfig } from '../compat/config.ts'
-import { validConfig } from '../settings/config-problems.ts'
+import { validConfig } from '../plugins/config-problems.ts'
 import { configFlags } from '../flags/flags.ts'
 import { policyWords } from '../settings/policy-words.ts'
-import { prepare, waiversOf } from '../check/prepare.ts'
+import { prepare, waiversOf } from '../plugins/prepare.ts'
 import { keepStdoutForOutput } from '../output/standard-streams.ts'
 
 export default class ConfigValidate extends PreflightCommand {

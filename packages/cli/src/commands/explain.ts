@@ -14,7 +14,7 @@ import { explainedPage, explainedWords } from '../help/explained-pages.ts'
 import { gradePage, listTopics, manualPage, readManualFile } from '../help/manual.ts'
 import { configFlags } from '../flags/flags.ts'
 import { standardStreams } from '../output/streams.ts'
-import { prepare } from '../check/prepare.ts'
+import { prepare } from '../plugins/prepare.ts'
 
 export default class Explain extends PreflightCommand {
   static override summary = 'Print a guide, or explain a check or an error code.'

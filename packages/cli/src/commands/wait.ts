@@ -20,7 +20,7 @@ import { configFlags, connectionFlags, outputFlags, repeatable } from '../flags/
 import { durationOf } from '../flags/flag-values.ts'
 import { parseOutputs } from '../output/outputs.ts'
 import { withDefaultTimeouts } from '../connect/default-timeouts.ts'
-import { prepare } from '../check/prepare.ts'
+import { prepare } from '../plugins/prepare.ts'
 import { showWait } from '../output/wait-progress.ts'
 import { withLocalNode } from '../connect/with-nodes.ts'
 import { examineRestarts } from '../check/examine-restarts.ts'

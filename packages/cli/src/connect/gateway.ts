@@ -1,7 +1,7 @@
 import type { Settings } from '@restate-preflight/config'
 import { type Gateway, kubernetesAddress } from '@restate-preflight/core/host'
 import type { KubernetesApi } from '@restate-preflight/kubernetes'
-import { withoutTimeout } from '../running/interruption.ts'
+import { withoutTimeout } from '../processes/interruption.ts'
 
 /** The settings that select a cluster in Kubernetes. */
 export type KubernetesSettings = Pick<Settings, 'namespace' | 'kubeContext' | 'rpcTimeoutMs'>

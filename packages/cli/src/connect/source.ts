@@ -65,7 +65,7 @@ const openCluster = async (
   const live = await (await import('./live-source.ts')).openLive(settings, progress, now)
   return collectors.length === 0
     ? live
-    : (await import('../check/own-facts.ts')).collecting(live, settings, collectors, now)
+    : (await import('./own-facts.ts')).collecting(live, settings, collectors, now)
 }
 
 const openFile = async (file: string): Promise<OpenSource> => ({

@@ -1,4 +1,4 @@
-import type { commandNames } from '../running/command-names.ts'
+import type { commandNames } from './command-names.ts'
 
 /** What people come for, each with a command line. The bare command shows these. */
 export const firstTasks = [

@@ -2,7 +2,7 @@ import type { Settings } from '@restate-preflight/config'
 import type { Check } from '@restate-preflight/core'
 import { isAboutStep, isCustomCheck } from '@restate-preflight/core/host'
 import { matchesSelector } from '@restate-preflight/engine'
-import type { Prepared } from '../check/prepare.ts'
+import type { Prepared } from './prepare.ts'
 import { enforcesCustomChecks, isGateProfile } from './custom-plugins.ts'
 
 /** Whether the team has chosen not to run a check here. Its cost or a missing `enforceCustomChecks` is not such a choice. */

@@ -11,7 +11,7 @@ import {
   type Settings,
 } from '@restate-preflight/config'
 import { printable } from '@restate-preflight/reporters/formats'
-import { meaningOfWords } from '../check/check-words.ts'
+import { meaningOfWords } from '../flags/check-words.ts'
 import { translateConfig } from '../compat/config.ts'
 import { formatsFor } from '../compat/formats.ts'
 import { ownShell } from '../connect/admin-token.ts'

@@ -13,7 +13,7 @@ import {
 } from '@restate-preflight/core/host'
 import { exitCodes } from '@restate-preflight/engine'
 import { withUrlAdvice } from './misplaced-url.ts'
-import { commandNames } from './command-names.ts'
+import { commandNames } from '../help/command-names.ts'
 import { clusterFlagsIn } from '../flags/cluster-flags.ts'
 import { completeSteps } from '../advice/same-cluster.ts'
 import { fitLine } from '../output/fit-line.ts'

@@ -3,7 +3,7 @@ import { inspect } from 'node:util'
 import { PreflightError } from '@restate-preflight/core'
 import { exitCodes } from '@restate-preflight/engine'
 import { describeError } from './errors.ts'
-import { isCommandRunning } from './run-command.ts'
+import { isCommandRunning } from '../processes/run-command.ts'
 import { strayErrors } from '../plugins/stray-errors.ts'
 import { standardStreams } from '../output/streams.ts'
 

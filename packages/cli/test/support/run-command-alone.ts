@@ -1,5 +1,5 @@
-import { interruptible } from '../../src/running/interruption.ts'
-import { isCommandRunning, runCommand } from '../../src/running/run-command.ts'
+import { interruptible } from '../../src/processes/interruption.ts'
+import { isCommandRunning, runCommand } from '../../src/processes/run-command.ts'
 
 /** Runs a command as `gate`, `plan` or `verify` does, in a process of its own: signals and terminals are those of a process. */
 const caller = process.env['RUN_AS'] ?? 'gate'

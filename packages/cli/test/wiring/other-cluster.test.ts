@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { loadConfig, resolveSettings, type SettingFlags } from '@restate-preflight/config'
 import type { SimulatedCluster } from '@restate-preflight/testkit/simulation'
 import { beforeEach, expect, it, vi } from 'vitest'
-import { prepareForGate } from '../../src/check/prepare.ts'
+import { prepareForGate } from '../../src/plugins/prepare.ts'
 import { checkTargets } from '../../src/commands/gate/decide.ts'
 import { configFile, enterWorkspace, startCluster, writeJson } from './workspace.ts'
 

@@ -18,7 +18,7 @@ import {
   settingProblem,
 } from '@restate-preflight/node-settings'
 import { type CommandRun, type RunFlags, startRun } from '../../running/command-run.ts'
-import { ciFormatNames, finishForCi } from '../../output/ci-outputs.ts'
+import { ciFormatNames, finishForCi } from '../../reports/ci-outputs.ts'
 import { parseOutputs } from '../../output/outputs.ts'
 
 interface Flags extends RunFlags {

@@ -11,9 +11,9 @@ import { configFlags, connectionFlags, formatFlag, outputFlags, recordFlags } fr
 import { durationOf, namesIn } from '../../flags/flag-values.ts'
 import { forDeployments } from '../../connect/for-deployments.ts'
 import { kubernetesOf } from '../../connect/gateway.ts'
-import { ciFormatNames, finishForCi } from '../../output/ci-outputs.ts'
+import { ciFormatNames, finishForCi } from '../../reports/ci-outputs.ts'
 import { parseOutputs } from '../../output/outputs.ts'
-import { prepareForRestart } from '../../check/prepare.ts'
+import { prepareForRestart } from '../../plugins/prepare.ts'
 import { trackCustomChecks } from '../../plugins/custom-notes.ts'
 import { withNodes } from '../../connect/with-nodes.ts'
 

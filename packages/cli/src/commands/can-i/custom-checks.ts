@@ -4,7 +4,7 @@ import { isBuiltin } from '@restate-preflight/core/host'
 import type { PlannedCollector, Waiver } from '@restate-preflight/engine'
 import { trackCustomChecks, type TrackedChecks } from '../../plugins/custom-notes.ts'
 import { customChecksIn, enforcesCustomChecks } from '../../plugins/custom-plugins.ts'
-import { prepare, waiversOf } from '../../check/prepare.ts'
+import { prepare, waiversOf } from '../../plugins/prepare.ts'
 
 export interface PreparedCustomChecks extends TrackedChecks {
   readonly collectors: readonly PlannedCollector[]

@@ -9,7 +9,7 @@ import { startRun } from '../../running/command-run.ts'
 import { parseBytes } from '../../flags/flag-values.ts'
 import { configFlags, connectionFlags, judgementFlags } from '../../flags/flags.ts'
 import { judgingOf } from '../../check/judging.ts'
-import { prepare, waiversOf } from '../../check/prepare.ts'
+import { prepare, waiversOf } from '../../plugins/prepare.ts'
 import { withLocalNode } from '../../connect/with-nodes.ts'
 
 const defaultMaxBytes = 16 * 2 ** 20

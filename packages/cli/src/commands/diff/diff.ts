@@ -7,7 +7,7 @@ import { configFlags, connectionFlags, outputFlags } from '../../flags/flags.ts'
 import { judgingOf } from '../../check/judging.ts'
 import { interruptedOr } from '../metadata/metadata-flags.ts'
 import { parseOutputs } from '../../output/outputs.ts'
-import { prepare, waiversOf } from '../../check/prepare.ts'
+import { prepare, waiversOf } from '../../plugins/prepare.ts'
 
 export default class Diff extends PreflightCommand {
   static override summary = 'Show what changed between two reports, snapshots or clusters.'

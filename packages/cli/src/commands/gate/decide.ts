@@ -3,7 +3,7 @@ import { gateAgain, type GatePolicy, type Report, systemClock } from '@restate-p
 import { printable } from '@restate-preflight/reporters/formats'
 import { onSameCluster } from '../../advice/same-cluster.ts'
 import { type CheckRequest, checkTarget } from '../../check/check-target.ts'
-import { prepareForGate, wantedOf } from '../../check/prepare.ts'
+import { prepareForGate, wantedOf } from '../../plugins/prepare.ts'
 import { dropSkippedRequired, withSkippedRequired } from '../../check/skipped-required.ts'
 import { expectedIn } from '../../compat/files.ts'
 import { readReport } from '../../connect/source.ts'

@@ -3,7 +3,7 @@ import { exitCodes, type Report } from '@restate-preflight/engine'
 import { printable } from '@restate-preflight/reporters/formats'
 import { standardStreams } from '../../output/streams.ts'
 import { describeError } from '../../running/errors.ts'
-import { type NotStarted, runCommand } from '../../running/run-command.ts'
+import { type NotStarted, runCommand } from '../../processes/run-command.ts'
 
 interface NextFlags {
   readonly 'on-fail'?: string | undefined

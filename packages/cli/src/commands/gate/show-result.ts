@@ -7,7 +7,7 @@ import type { OutputFlags } from '../../flags/flags.ts'
 import type { Output } from '../../output/outputs.ts'
 import { outputFailure } from '../../output/standard-streams.ts'
 import { standardStreams } from '../../output/streams.ts'
-import { isShown, publishReport, writeToStderr } from '../../output/write-formats.ts'
+import { isShown, publishReport, writeToStderr } from '../../reports/write-formats.ts'
 import { ruleLines } from './rule-lines.ts'
 
 interface ResultContext {

@@ -7,9 +7,9 @@ import { PreflightCommand } from '../../running/base-command.ts'
 import { configFlags, connectionFlags } from '../../flags/flags.ts'
 import { durationOf, listenOf } from '../../flags/flag-values.ts'
 import { kubernetesOf } from '../../connect/gateway.ts'
-import { interruptible } from '../../running/interruption.ts'
+import { interruptible } from '../../processes/interruption.ts'
 import { strayErrors } from '../../plugins/stray-errors.ts'
-import { prepareForRestart } from '../../check/prepare.ts'
+import { prepareForRestart } from '../../plugins/prepare.ts'
 
 // The webhook sets the time for a decision.
 const { timeout: _timeout, ...nodeFlags } = connectionFlags

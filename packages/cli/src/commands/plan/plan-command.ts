@@ -6,7 +6,7 @@ import { startRun } from '../../running/command-run.ts'
 import { durationOf, namesIn } from '../../flags/flag-values.ts'
 import { configFlags, connectionFlags, outputFlags, recordFlags, repeatable } from '../../flags/flags.ts'
 import { parseOutputs } from '../../output/outputs.ts'
-import type { Prepared } from '../../check/prepare.ts'
+import type { Prepared } from '../../plugins/prepare.ts'
 import { trackCustomChecks } from '../../plugins/custom-notes.ts'
 import type { RunPlanInput } from './run-plan.ts'
 

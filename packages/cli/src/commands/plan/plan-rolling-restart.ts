@@ -1,6 +1,6 @@
 import { PreflightCommand } from '../../running/base-command.ts'
 import { planCommand, planFlags } from './plan-command.ts'
-import { prepareForRestart } from '../../check/prepare.ts'
+import { prepareForRestart } from '../../plugins/prepare.ts'
 import { withNodes } from '../../connect/with-nodes.ts'
 
 export default class PlanRollingRestart extends PreflightCommand {

@@ -1,7 +1,7 @@
 import * as Flags from '@oclif/core/flags'
 import { PreflightCommand } from '../../running/base-command.ts'
 import { planCommand, planFlags } from './plan-command.ts'
-import { prepareForRestart } from '../../check/prepare.ts'
+import { prepareForRestart } from '../../plugins/prepare.ts'
 import { withNodes } from '../../connect/with-nodes.ts'
 
 export default class PlanUpgrade extends PreflightCommand {

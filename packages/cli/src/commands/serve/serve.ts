@@ -18,7 +18,7 @@ import { warnAboutDamage } from '../../history/damage.ts'
 import { historyFileOf } from '../../history/history-file.ts'
 import { lastingChoice } from '../../connect/with-nodes.ts'
 import { strayErrors } from '../../plugins/stray-errors.ts'
-import { interruptible } from '../../running/interruption.ts'
+import { interruptible } from '../../processes/interruption.ts'
 import { saveMemory } from './save-memory.ts'
 import { sourceAfter } from './source.ts'
 

@@ -2,7 +2,7 @@ import type { LoadedConfig, Settings } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import type { WaiverSet } from '@restate-preflight/engine'
 import { describeError } from '../../running/errors.ts'
-import { prepare, type Prepared, waiversOf } from '../../check/prepare.ts'
+import { prepare, type Prepared, waiversOf } from '../../plugins/prepare.ts'
 import type { StreamTraits } from '../../output/streams.ts'
 
 /** The checks whose failures `status` shows. */

@@ -7,7 +7,7 @@ import { idleScript, rollbackScript, type VerifyReport } from '@restate-prefligh
 import { onSameCluster } from '../../advice/same-cluster.ts'
 import type { ClusterFlags } from '../../flags/cluster-flags.ts'
 import { writeOutput } from '../../output/outputs.ts'
-import { findProgram } from '../../running/find-program.ts'
+import { findProgram } from '../../processes/find-program.ts'
 
 /**
  * Replaces the scripts of earlier runs. This comes before the command line is validated, because a pipeline runs the file after any error.

@@ -6,7 +6,7 @@ import { isatty } from 'node:tty'
 import { PreflightError } from '@restate-preflight/core'
 import type { VerifyInput } from '@restate-preflight/deployments'
 import type { CommandRun } from '../../running/command-run.ts'
-import { findProgram, isPath } from '../../running/find-program.ts'
+import { findProgram, isPath } from '../../processes/find-program.ts'
 
 /** The deployment that the command line names, and the words after `--`. */
 export interface Operands {

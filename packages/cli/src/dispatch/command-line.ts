@@ -1,9 +1,9 @@
 import type { Interfaces } from '@oclif/core'
 import { PreflightError } from '@restate-preflight/core'
 import { holdNotices } from '../output/notices.ts'
-import { dispatch } from '../running/dispatch.ts'
-import { gateOnOf, taken, useWaivers, withoutWaiverChecks, withUnit } from './earlier-settings.ts'
-import { deprecated, removed } from './notice.ts'
+import { dispatch } from './dispatch.ts'
+import { gateOnOf, taken, useWaivers, withoutWaiverChecks, withUnit } from '../compat/earlier-settings.ts'
+import { deprecated, removed } from '../compat/notice.ts'
 
 /**
  * Runs a command line that may use commands, flags and variables of earlier versions.

@@ -11,8 +11,8 @@ import { checkPage } from '../help/check-page.ts'
 import { type AnyFormat, anyFormatOf } from '../compat/formats.ts'
 import { describeError, exitCodeFor } from '../running/errors.ts'
 import type { OutputFlags } from '../flags/flags.ts'
-import { writeOutput, type Output } from './outputs.ts'
-import { standardStreams, type StreamTraits } from './streams.ts'
+import { writeOutput, type Output } from '../output/outputs.ts'
+import { standardStreams, type StreamTraits } from '../output/streams.ts'
 
 interface FormatContext {
   readonly flags: OutputFlags

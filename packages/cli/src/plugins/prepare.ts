@@ -23,15 +23,10 @@ import {
   type Settings,
 } from '@restate-preflight/config'
 import { checkIds } from '../help/check-page.ts'
-import { loadConfiguredPlugins } from '../plugins/configured-plugins.ts'
+import { loadConfiguredPlugins } from './configured-plugins.ts'
 import { keepOnceCheap } from '../compat/once-cheap.ts'
-import { strayErrors } from '../plugins/stray-errors.ts'
-import {
-  customChecksIn,
-  enforcesCustomChecks,
-  enforcing,
-  requireCustomChecks,
-} from '../plugins/custom-plugins.ts'
+import { strayErrors } from './stray-errors.ts'
+import { customChecksIn, enforcesCustomChecks, enforcing, requireCustomChecks } from './custom-plugins.ts'
 import { withBaseline } from '../compat/files.ts'
 import { readSourceText } from '../connect/source.ts'
 

@@ -10,7 +10,7 @@ import { parseOutputs, writeOutput, writeReport } from '../output/outputs.ts'
 import { readReport, readSourceText } from '../connect/source.ts'
 import { standardStreams } from '../output/streams.ts'
 import { waiverFileOf } from '../settings/waiver-file.ts'
-import { type Baseline, baselineOf, parseBaseline } from './baseline.ts'
+import { type Baseline, baselineOf, parseBaseline } from '../compat/baseline.ts'
 
 class BaselineWrite extends PreflightCommand {
   static override args = { report: Args.string({ ignoreStdin: true }) }

@@ -4,10 +4,10 @@ import type { Settings } from '@restate-preflight/config'
 import { type ErrorCode, factOf, facts, PreflightError } from '@restate-preflight/core'
 import { systemClock, type PlannedCollector } from '@restate-preflight/engine'
 import { everyRunReads, withOwnFacts, type OpenClient } from '@restate-preflight/engine/collect'
-import { adminEndpointOf } from '../connect/admin-endpoint.ts'
-import { adminOptionsOf } from '../connect/admin-options.ts'
-import type { OpenSource } from '../connect/disposable-source.ts'
-import { gatewayOf } from '../connect/gateway.ts'
+import { adminEndpointOf } from './admin-endpoint.ts'
+import { adminOptionsOf } from './admin-options.ts'
+import type { OpenSource } from './disposable-source.ts'
+import { gatewayOf } from './gateway.ts'
 
 /** A source with the custom facts of plugins. Loaded only if there are any. */
 export const collecting = (

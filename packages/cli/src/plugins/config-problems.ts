@@ -13,7 +13,7 @@ import { type Config, PreflightError, type Plugin } from '@restate-preflight/cor
 import { collectorsOf } from '@restate-preflight/core/host'
 import { planChecks } from '@restate-preflight/engine'
 import { formatsFor } from '../compat/formats.ts'
-import { loadConfiguredPlugins } from '../plugins/configured-plugins.ts'
+import { loadConfiguredPlugins } from './configured-plugins.ts'
 
 /**
  * The configuration, if it is valid. This includes what other commands only check when they use it: addresses, TLS files, and the checks that

@@ -3,8 +3,8 @@ import type { Snapshot } from '@restate-preflight/core'
 import type { CiResult } from '@restate-preflight/reporters'
 import { orNotWritten } from '@restate-preflight/core/host'
 import type { CommandRun } from '../running/command-run.ts'
-import { type Output, writeOutput, writeReport } from './outputs.ts'
-import type { StreamTraits } from './streams.ts'
+import { type Output, writeOutput, writeReport } from '../output/outputs.ts'
+import type { StreamTraits } from '../output/streams.ts'
 import { sayUnwritten } from './write-formats.ts'
 
 /** The formats of a command that judges, but runs no checks. The default comes first. */
