@@ -74,7 +74,8 @@ export {
   restateDurationMs,
 } from './words/quantities.ts'
 export { isRecord } from './words/unknown-values.ts'
-export { firstOf, instantOf } from './words/words.ts'
+export { instantOf } from './model/instant.ts'
+export { firstOf } from './words/words.ts'
 export { isReplayed } from './versions/sdks.ts'
 export { failedUploadsOf } from './members/uploads.ts'
 export { findNewerVersion } from './versions/newer-version.ts'

@@ -127,14 +127,13 @@ export { encodingOf } from './input/text-encoding.ts'
 export { clusterStateTable } from './lifecycle/cluster-states.ts'
 export { lifecycleFacts } from './lifecycle/cluster-view.ts'
 export { markReportedLosses } from './metadata/reported-losses.ts'
-export { rejoiningSeconds } from './lifecycle/transitions.ts'
 export { earlierSnapshotOf, lastReadFacts, withEarlierSnapshot } from './lifecycle/earlier-snapshot.ts'
 export { lifecycleOf } from './lifecycle/lifecycle-of.ts'
 export { nodeStateTable } from './lifecycle/node-states.ts'
 export { type ProvisionReview, reviewProvisioning } from './lifecycle/provision-review.ts'
 export { type ReviewLine, reviewTopics } from './lifecycle/review-line.ts'
 export { stateDescription, stateDiagram, statePage } from './lifecycle/state-page.ts'
-export { clusterStates, nodeStates, type Stage } from './model/state.ts'
+export { clusterStates, nodeStates, rejoiningSeconds, type Stage } from './model/state.ts'
 export { canFollow, stageReached } from './lifecycle/transition.ts'
 export {
   bodyVersionOf,
@@ -254,7 +253,8 @@ export {
   unencodedPasswordText,
   withoutCredentials,
 } from './words/without-credentials.ts'
-export { capitalized, instantOf, minuteOf, secondOf } from './words/words.ts'
+export { instantOf, minuteOf, secondOf } from './model/instant.ts'
+export { capitalized } from './words/words.ts'
 export { whyTooOld } from './versions/too-old.ts'
 export { shownSetting } from './metadata/shown-setting.ts'
 export { memberReadOf } from './members/member-read.ts'

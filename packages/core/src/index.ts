@@ -54,10 +54,10 @@ export {
   type MetadataDigest,
   type StoredVersions,
 } from './facts/facts.ts'
+export { compareText } from './words/compare-text.ts'
 export {
   type Cause,
   clusterTarget,
-  compareText,
   type Evidence,
   type Finding,
   severities,
@@ -70,7 +70,7 @@ export { leadersOf } from './cluster/leaders.ts'
 export type { ClusterState, Lifecycle, NodeLifecycle, NodeState } from './model/state.ts'
 export type { Message, MessageData, MessageValue } from './checks/message.ts'
 export { externalMetadataStore, hasExternalMetadataStore } from './metadata/metadata-store.ts'
-export { type NamedNode, type NameOf, nodeName, nodeNames } from './snapshot/node-names.ts'
+export { type NamedNode, nodeName, nodeNames } from './snapshot/node-names.ts'
 export type { OptionDeclaration, Options, OptionSchema, OptionValues } from './checks/option.ts'
 export { definePlugin, type Plugin, type PluginDetails } from './checks/plugin.ts'
 export {
@@ -101,5 +101,5 @@ export {
   working,
   workWithout,
 } from './what-if/index.ts'
-export { agree, counted, list } from './words/words.ts'
+export { agree, counted, list, type NameOf } from './words/words.ts'
 export type { Outage } from './model/outage.ts'

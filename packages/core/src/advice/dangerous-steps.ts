@@ -3,6 +3,7 @@
  * @packageDocumentation
  */
 
+import { rejoiningSeconds } from '../model/state.ts'
 import { type ActionDraft, type ActionText, draftOf } from '../steps/action.ts'
 import { listRestatectlCalls } from './command-effects.ts'
 import { splitPartitions } from '../cluster/split-logs.ts'
@@ -10,7 +11,6 @@ import { preflight } from '../steps/command.ts'
 import { derived } from '../facts/derived.ts'
 import { facts } from '../facts/facts.ts'
 import type { Confirmation } from '../checks/finding.ts'
-import { rejoiningSeconds } from '../lifecycle/transitions.ts'
 import { nodeNames } from '../snapshot/node-names.ts'
 import { type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
 import { agree, list } from '../words/words.ts'

@@ -3,13 +3,14 @@
  * @packageDocumentation
  */
 
+import type { ErrorRecord } from '../model/error-record.ts'
 import type { ActionText } from '../steps/action.ts'
-import type { ErrorCode, ErrorRecord } from '../error/index.ts'
+import type { ErrorCode } from '../error/index.ts'
 import type { Fact, FactDefinition, FactValue } from '../facts/fact.ts'
+import type { NameOf } from '../words/words.ts'
 import type { Cause, Evidence, Severity, Target, TargetKind } from './finding.ts'
 import type { Lifecycle } from '../model/state.ts'
 import type { Message, MessageData, MessageValue } from './message.ts'
-import type { NameOf } from '../snapshot/node-names.ts'
 import type { Options, OptionValues } from './option.ts'
 import type { Outage } from '../model/outage.ts'
 import type { NodeEntry } from '../snapshot/snapshot.ts'

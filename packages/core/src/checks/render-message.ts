@@ -1,6 +1,7 @@
+import { secondOf } from '../model/instant.ts'
 import { commandOf, draftOf, toAction, type Action, type ActionDraft } from '../steps/action.ts'
 import { type Command, isLiteral } from '../steps/command.ts'
-import { compareText } from './finding.ts'
+import { compareText } from '../words/compare-text.ts'
 import {
   placeholder,
   placeholdersIn,
@@ -10,11 +11,10 @@ import {
   wordsIn,
 } from './message.ts'
 import type { PodView } from '../model/pods.ts'
-import type { NameOf } from '../snapshot/node-names.ts'
 import { type ServerStep, stepsInPods } from './pod-steps.ts'
 import { reported } from './reported.ts'
 import { shellWord } from '../steps/shell-word.ts'
-import { firstOf, list, secondOf } from '../words/words.ts'
+import { firstOf, list, type NameOf } from '../words/words.ts'
 
 type Data = { readonly [name: string]: MessageValue }
 

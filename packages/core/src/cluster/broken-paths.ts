@@ -5,10 +5,9 @@
 
 import { derived } from '../facts/derived.ts'
 import type { CallProbes, IngressProbes, NodesConfiguration } from '../model/index.ts'
-import type { NameOf } from '../snapshot/node-names.ts'
 import type { BrokenPath, PathWithoutNodes } from '../model/broken-path.ts'
 import { nodeKey } from '../snapshot/snapshot.ts'
-import { agree, counted } from '../words/words.ts'
+import { agree, counted, type NameOf } from '../words/words.ts'
 
 /** Explains each unanswered probe by one broken part. Partitions come first, then ingresses, then links. */
 export const brokenPaths = derived(({ partitions, ingresses }: CallProbes): readonly BrokenPath[] => {

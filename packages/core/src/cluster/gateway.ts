@@ -3,7 +3,7 @@
  * @packageDocumentation
  */
 
-import type { ErrorRecord } from '../error/index.ts'
+import type { ErrorRecord } from '../model/error-record.ts'
 import type { KubernetesPlace } from '../model/index.ts'
 import type { Snapshot } from '../snapshot/snapshot.ts'
 

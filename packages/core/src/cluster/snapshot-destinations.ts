@@ -3,9 +3,9 @@
  * @packageDocumentation
  */
 
-import { compareText } from '../checks/finding.ts'
 import type { NodeSettings, RegisteredNode } from '../model/index.ts'
 import { nodeKey } from '../snapshot/snapshot.ts'
+import { compareText } from '../words/compare-text.ts'
 import { restateDurationMs } from '../words/quantities.ts'
 import { domainOf } from './quorum.ts'
 

@@ -1,5 +1,4 @@
-import type { NodeStates } from '../lifecycle/definition.ts'
-import type { NodeState } from '../model/state.ts'
+import type { NodeState, NodeStates } from '../model/state.ts'
 
 /** The keys of the nodes whose state meets a condition. */
 export const keysIn = (nodes: NodeStates, holds: (state: NodeState) => boolean): readonly string[] =>

@@ -4,7 +4,6 @@
  */
 export * from './catalogue.ts'
 export * from './error-definition.ts'
-export * from '../model/error-record.ts'
 export * from './file-problem.ts'
 export * from './lifecycle-meanings.ts'
 export * from './meaning.ts'

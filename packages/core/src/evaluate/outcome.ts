@@ -1,6 +1,6 @@
 import type { FindingDraft } from '../checks/check.ts'
-import type { ErrorRecord } from '../error/index.ts'
 import type { Target } from '../checks/finding.ts'
+import type { ErrorRecord } from '../model/error-record.ts'
 import type { Lifecycle } from '../model/state.ts'
 import type { Snapshot } from '../snapshot/snapshot.ts'
 

@@ -3,8 +3,9 @@ import { errorRecord } from '../error/index.ts'
 import { facts } from '../facts/facts.ts'
 import type { Target } from '../checks/finding.ts'
 import type { NodesConfiguration } from '../model/index.ts'
-import { type NameOf, nodeNames } from '../snapshot/node-names.ts'
+import { nodeNames } from '../snapshot/node-names.ts'
 import { factOf, type Snapshot } from '../snapshot/snapshot.ts'
+import type { NameOf } from '../words/words.ts'
 import type { Outcome } from './outcome.ts'
 
 /**

@@ -1,7 +1,8 @@
 import { derived } from '../facts/derived.ts'
-import { errorRecord, type ErrorRecord } from '../error/index.ts'
+import { errorRecord } from '../error/index.ts'
 import { facts } from '../facts/facts.ts'
 import { clusterTarget, type Target, type TargetKind } from '../checks/finding.ts'
+import type { ErrorRecord } from '../model/error-record.ts'
 import type { Logs, PartitionTable } from '../model/index.ts'
 import { factOf, type Snapshot } from '../snapshot/snapshot.ts'
 

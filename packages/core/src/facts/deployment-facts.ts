@@ -3,7 +3,7 @@
  * @packageDocumentation
  */
 
-import type { ErrorRecord } from '../error/index.ts'
+import type { ErrorRecord } from '../model/error-record.ts'
 import { declareFact } from './fact.ts'
 import type { CodeOptions, Handler, Json, Service } from '../model/index.ts'
 

@@ -3,7 +3,7 @@
  * @packageDocumentation
  */
 
-import type { ErrorRecord } from '../error/index.ts'
+import type { ErrorRecord } from '../model/error-record.ts'
 import type { Instant, Json } from '../model/index.ts'
 
 /** The kind of subject that a fact describes. */

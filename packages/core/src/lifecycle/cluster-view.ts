@@ -1,5 +1,5 @@
-import { isOutOfReach } from '../error/index.ts'
 import { facts } from '../facts/facts.ts'
+import { isOutOfReach } from '../model/error-record.ts'
 import type {
   EpochMetadata,
   Ident,
@@ -10,13 +10,11 @@ import type {
   PartitionTable,
 } from '../model/index.ts'
 import { clusterSubject, type Fact, type FactDefinition } from '../facts/fact.ts'
-import { nodeNames, type NameOf } from '../snapshot/node-names.ts'
+import { nodeNames } from '../snapshot/node-names.ts'
 import { factOf, valueOf, valuesOf, type NodeEntry, type Snapshot } from '../snapshot/snapshot.ts'
 import type { ClusterStateView } from '../model/index.ts'
 import type { LinearizableRead } from '../facts/facts.ts'
-
-/** Time after a start or registration. Bootstraps in tests settled within 16 s. */
-export const settlingSeconds = 30
+import type { NameOf } from '../words/words.ts'
 
 /** The facts of a snapshot that the states of nodes and cluster depend on, looked up once. */
 export interface ClusterView {

@@ -1,7 +1,7 @@
 import type { ActionText } from '../steps/action.ts'
 import type { NodeEntry } from '../snapshot/snapshot.ts'
 import type { ClusterView } from './cluster-view.ts'
-import type { ClusterState, NodeLifecycle, NodeState, Stage } from '../model/state.ts'
+import type { ClusterState, NodeState, NodeStates, Stage } from '../model/state.ts'
 
 /** The definition of a state: its meaning, its condition, how it ends, and what can follow. */
 export interface StateDefinition<State extends string> {
@@ -36,9 +36,6 @@ export interface NodeStateDefinition extends StateDefinition<NodeState> {
   /** What to do about a node in this state, to follow "N3: …"; null if no action is needed. */
   readonly nextStep: ActionText | null
 }
-
-/** Node key → its state. */
-export type NodeStates = ReadonlyMap<string, NodeLifecycle>
 
 export interface ClusterJudgement {
   readonly because: string

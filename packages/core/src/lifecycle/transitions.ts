@@ -1,17 +1,11 @@
 import { isDown } from '../facts/silence.ts'
 import { identOf, secondsSince, type ClusterView } from './cluster-view.ts'
-import type { ClusterJudgement, NodeStates } from './definition.ts'
+import type { ClusterJudgement } from './definition.ts'
 import { isArriving } from '../cluster/states-in.ts'
-import type { ClusterState } from '../model/state.ts'
+import { type ClusterState, type NodeStates, rejoiningSeconds } from '../model/state.ts'
 
 /** A failover after a node hangs takes 13 to 15 s, a bootstrap up to 16 s. Slow machines may need twice as long. */
 const recentSeconds = 60
-
-/**
- * A node serves immediately after its start, but the others notice it up to 6 s later. Until then, its log server does not accept
- * records, and partitions whose leader has not moved make no progress (seen on 1.8.1 after a restart of two of three nodes).
- */
-export const rejoiningSeconds = 10
 
 /** Whether the cluster changed within the last minute. */
 export const isSettling = (state: ClusterState, view: ClusterView): boolean =>

@@ -4,8 +4,8 @@
  */
 
 import { derived } from '../facts/derived.ts'
-import { settlingSeconds } from '../lifecycle/cluster-view.ts'
 import type { Member, MemberRead, Slowness } from '../model/index.ts'
+import { settlingSeconds } from '../model/state.ts'
 import { intervalsIn, meanMs, samplesIn, seriesOf } from './intervals.ts'
 import {
   isMeasured,

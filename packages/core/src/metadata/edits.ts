@@ -8,8 +8,8 @@ import type {
 import { facts } from '../facts/facts.ts'
 import { epochKey, metadataKeys, parseEpochKey } from '../model/index.ts'
 import { type Recording, type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
-import type { NameOf } from '../snapshot/node-names.ts'
 import type { MetadataChange } from '../model/change.ts'
+import type { NameOf } from '../words/words.ts'
 import { impossibleChanges } from './diff/impossible-changes.ts'
 import { witnessesAt, witnessesOf } from './witnesses.ts'
 

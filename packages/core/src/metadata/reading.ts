@@ -1,4 +1,4 @@
-import type { ErrorRecord } from '../error/index.ts'
+import type { ErrorRecord } from '../model/error-record.ts'
 import type { Instant } from '../model/index.ts'
 
 /** The sources of a value: the store through any node, the Raft leader, or the cache of a node. */

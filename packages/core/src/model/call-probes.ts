@@ -1,4 +1,4 @@
-import type { ErrorRecord } from '../error/index.ts'
+import type { ErrorRecord } from './error-record.ts'
 
 /**
  * The results of probes. A probe asks an ingress for the output of an invocation that does not exist. It travels to the leader of a

@@ -1,4 +1,4 @@
-import type { NameOf } from '../snapshot/node-names.ts'
+import type { NameOf } from '../words/words.ts'
 
 /** What a change is about, in the terms of Restate. */
 export interface ChangeSubject {

@@ -73,3 +73,15 @@ export interface NodeLifecycle {
  * wait to be provisioned, unless data was lost or another cluster answers.
  */
 export type Stage = 0 | 1 | 2
+
+/** Node key → its state. */
+export type NodeStates = ReadonlyMap<string, NodeLifecycle>
+
+/** Time after a start or registration. Bootstraps in tests settled within 16 s. */
+export const settlingSeconds = 30
+
+/**
+ * A node serves immediately after its start, but the others notice it up to 6 s later. Until then, its log server does not accept
+ * records, and partitions whose leader has not moved make no progress (seen on 1.8.1 after a restart of two of three nodes).
+ */
+export const rejoiningSeconds = 10

@@ -4,8 +4,8 @@
  */
 
 import { derived } from '../facts/derived.ts'
-import { compareText } from '../checks/finding.ts'
-import { list } from '../words/words.ts'
+import { compareText } from '../words/compare-text.ts'
+import { list, type NameOf } from '../words/words.ts'
 
 /** `n1 (N2)`. The name and the ID are both shown, because the node named n1 need not be N1. */
 export const nodeName = ({ id, name }: { readonly id: string; readonly name: string | null }): string =>
@@ -16,12 +16,6 @@ export interface NamedNode {
   readonly key: string
   readonly name: string | null
 }
-
-/**
- * Formats a node ID with its name: `2` and `N2` become `n1 (N2)`, and `N2:3` becomes `n1 (N2:3)`. Without a known name, it returns the ID.
- * Anything else, such as an address or a sentence, is returned as it is. Do not use it in commands, which accept only the ID.
- */
-export type NameOf = (node: string | number) => string
 
 /** Creates a `NameOf` for these nodes. */
 export const nodeNames = derived((nodes: readonly NamedNode[]): NameOf => {

@@ -1,7 +1,6 @@
-import { compareText } from '../checks/finding.ts'
-import { agree, list } from '../words/words.ts'
+import { compareText } from '../words/compare-text.ts'
+import { agree, list, type NameOf } from '../words/words.ts'
 import type { NodesConfiguration, RegisteredNode } from '../model/index.ts'
-import type { NameOf } from '../snapshot/node-names.ts'
 
 /** A version of Restate and the registered nodes that run it. */
 export interface VersionInUse {

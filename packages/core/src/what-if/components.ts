@@ -4,9 +4,9 @@
  */
 
 import { raftMembers } from '../cluster/raft.ts'
+import { settlingSeconds } from '../model/state.ts'
 import { roleReadiness } from './role-readiness.ts'
 import type { Fact } from '../facts/fact.ts'
-import { settlingSeconds } from '../lifecycle/cluster-view.ts'
 import type { Ident, Role } from '../model/index.ts'
 import { majority } from '../cluster/quorum.ts'
 import { nodeKey } from '../snapshot/snapshot.ts'

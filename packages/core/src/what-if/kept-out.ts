@@ -2,8 +2,7 @@ import { type Action, toAction } from '../steps/action.ts'
 import { preflight, restatectl } from '../steps/command.ts'
 import { freezeReason, type RegisteredNode } from '../model/index.ts'
 import { nodeKey } from '../snapshot/snapshot.ts'
-import type { NameOf } from '../snapshot/node-names.ts'
-import { agree, firstOf, list } from '../words/words.ts'
+import { agree, firstOf, list, type NameOf } from '../words/words.ts'
 import type { ClusterParts } from './parts-of.ts'
 
 const maxListed = 10

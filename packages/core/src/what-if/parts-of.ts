@@ -15,8 +15,9 @@ import type {
   PartitionTable,
   U64,
 } from '../model/index.ts'
-import { type NameOf, nodeNames } from '../snapshot/node-names.ts'
+import { nodeNames } from '../snapshot/node-names.ts'
 import { factOf, type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
+import type { NameOf } from '../words/words.ts'
 import type { NodeReports } from './readiness.ts'
 import { membersIn } from '../members/weakness.ts'
 

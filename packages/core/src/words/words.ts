@@ -3,8 +3,6 @@
  * @packageDocumentation
  */
 
-import type { Instant } from '../model/index.ts'
-
 /** `1 node`, `3 nodes`. */
 export const counted = (count: number, noun: string): string => `${count} ${agree(count, noun, `${noun}s`)}`
 
@@ -24,11 +22,8 @@ export const list = (words: readonly string[], conjunction: 'and' | 'or' = 'and'
 /** A text as the start of a sentence. */
 export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1)
 
-/** Converts milliseconds since 1970 to `2026-12-01T18:00:12.000Z`. */
-export const instantOf = (ms: number): Instant => new Date(ms).toISOString()
-
-/** `2026-12-01 18:00 UTC`. */
-export const minuteOf = (instant: Instant): string => `${instant.slice(0, 16).replace('T', ' ')} UTC`
-
-/** `2026-12-01 18:00:12 UTC`, for times that are compared with logs. */
-export const secondOf = (instant: Instant): string => `${instant.slice(0, 19).replace('T', ' ')} UTC`
+/**
+ * Formats a node ID with its name: `2` and `N2` become `n1 (N2)`, and `N2:3` becomes `n1 (N2:3)`. Without a known name, it returns the ID.
+ * Anything else, such as an address or a sentence, is returned as it is. Do not use it in commands, which accept only the ID.
+ */
+export type NameOf = (node: string | number) => string

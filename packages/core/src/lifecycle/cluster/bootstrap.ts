@@ -1,10 +1,10 @@
 import { facts } from '../../facts/facts.ts'
 import { leadersOf } from '../../cluster/leaders.ts'
 import type { Partition } from '../../model/index.ts'
+import type { NodeStates } from '../../model/state.ts'
 import { factOf } from '../../snapshot/snapshot.ts'
 import { counted } from '../../words/words.ts'
 import { secondsSince, type ClusterView } from '../cluster-view.ts'
-import type { NodeStates } from '../definition.ts'
 
 /** Bootstraps take 6 to 16 s. If something is still missing after this time, the bootstrap is not the reason. */
 const bootstrapSeconds = 60

@@ -1,7 +1,8 @@
+import type { NodeStates } from '../../model/state.ts'
 import { unansweredProbes } from '../../outages/ingress.ts'
 import { counted } from '../../words/words.ts'
 import { secondsSince, type ClusterView } from '../cluster-view.ts'
-import type { ClusterStateDefinition, NodeStates } from '../definition.ts'
+import type { ClusterStateDefinition } from '../definition.ts'
 import { wasNotAsked } from '../node-states.ts'
 import { isYoung, leaderlessPartitions, missingParts, wasNeverRestarted, type Lack } from './bootstrap.ts'
 

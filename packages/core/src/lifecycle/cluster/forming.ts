@@ -1,5 +1,6 @@
+import { settlingSeconds } from '../../model/state.ts'
 import { agree } from '../../words/words.ts'
-import { identOf, secondsSince, settlingSeconds, type ClusterView } from '../cluster-view.ts'
+import { identOf, secondsSince, type ClusterView } from '../cluster-view.ts'
 import type { ClusterStateDefinition } from '../definition.ts'
 import { isArriving, keysIn } from '../../cluster/states-in.ts'
 import { listNodes } from '../../snapshot/node-names.ts'

@@ -1,4 +1,3 @@
-import type { NameOf } from '../../snapshot/node-names.ts'
 import {
   type EpochMetadata,
   formatNodeId,
@@ -7,6 +6,7 @@ import {
   type ReplicaSetConfiguration,
 } from '../../model/index.ts'
 import { changesOf, type MetadataChange } from '../../model/change.ts'
+import type { NameOf } from '../../words/words.ts'
 
 /** pp_epoch_N: the leader of a partition, its replica set, and the settings of operators. */
 export const diffEpoch = (

@@ -1,5 +1,4 @@
-import type { NameOf } from '../../snapshot/node-names.ts'
-import { counted } from '../../words/words.ts'
+import { counted, type NameOf } from '../../words/words.ts'
 import {
   formatNodeId,
   formatReplication,

@@ -12,7 +12,7 @@ import {
   type RegisteredNode,
   type Segment,
 } from '../../model/index.ts'
-import type { NameOf } from '../../snapshot/node-names.ts'
+import type { NameOf } from '../../words/words.ts'
 import type { MetadataObject } from '../content.ts'
 import type { MetadataChange } from '../../model/change.ts'
 import { diffEpoch } from './diff-epoch.ts'
