@@ -1,6 +1,5 @@
-import type { Gateway, LargeValues } from '@restate-preflight/core/host'
+import type { Gateway, LargeValues, Passage } from '@restate-preflight/core/host'
 import type { Address, AddressMap } from './address.ts'
-import type { AdminEndpoint } from './http/exchange.ts'
 import type { TlsMaterial } from './tls.ts'
 
 /** How to connect to a cluster. Times are in milliseconds. */
@@ -79,3 +78,33 @@ export interface CollectOptions {
  */
 export const closedAfterMs = ({ connectTimeoutMs = 0 }: ClusterOptions): number =>
   Math.max(1_500, Math.ceil(connectTimeoutMs / 2))
+
+/** The proxies for `http` and `https` URLs, and the hosts that need none. Each can be empty. The URLs can contain credentials. */
+export interface Proxies {
+  readonly httpProxy: string
+  readonly httpsProxy: string
+  readonly noProxy: string
+}
+
+/** Where an Admin API is, and how to connect to it. */
+export interface AdminEndpoint {
+  /** As `parseAdminUrl` returns it. */
+  readonly url: string
+  /** A Unix socket to connect to instead of the host in the URL. */
+  readonly socketPath?: string | undefined
+  /** Where to connect instead of the host in the URL. */
+  readonly passage?: Passage<AbortSignal> | undefined
+  /** The forward proxies for `url`. With null, a failed connection suggests them. */
+  readonly proxies?: Proxies | null | undefined
+  /** Sent as a bearer token, only to `url`. */
+  readonly token?: string | undefined
+  /** What to do if the token is not accepted, instead of the usual advice. */
+  readonly tokenFix?: string | undefined
+  /** User name and password in Base64. Sent if there is no token. */
+  readonly basicAuth?: string | undefined
+  readonly tls?: TlsMaterial | undefined
+  /** Default: 3000. */
+  readonly connectTimeoutMs?: number | undefined
+  /** Timeout for each request, including the connection. Default: 13000. */
+  readonly timeoutMs?: number | undefined
+}

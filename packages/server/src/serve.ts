@@ -1,7 +1,6 @@
 import { once } from 'node:events'
 import { hostname } from 'node:os'
 import { instantOf } from '@restate-preflight/core/host'
-import type { Report } from '@restate-preflight/engine'
 import type { FleetParts, History } from '@restate-preflight/history'
 import type { Alert } from './alerts/alert.ts'
 import { readEarlierAlerts } from './alerts/earlier-file.ts'
@@ -11,8 +10,9 @@ import { databaseAlert } from './alerts/own-alerts.ts'
 import { receiversOf } from './alerts/receivers.ts'
 import { auditsOf } from './audits.ts'
 import type { ServeClock } from './clock.ts'
-import { maxAgeIn, type Outline, outlineOf, type Outlines } from './fleet/outline.ts'
+import { maxAgeIn, outlineOf, type Outlines } from './fleet/outline.ts'
 import { type FleetMember, membersIn } from './fleet/roster.ts'
+import type { SchedulerHost } from './fleet/scheduler-host.ts'
 import { differenceAmong, workersOf, wrongClocksAmong } from './fleet/workers.ts'
 import { serveGrpcHealth } from './grpc-health.ts'
 import { createApp } from './http/app.ts'
@@ -50,20 +50,6 @@ export interface ServeInput {
   readonly signal: AbortSignal
   /** Prints a line for the operator. */
   readonly log: (line: string) => void
-}
-
-/** What a process offers to a scheduler that it shares with others. */
-export interface SchedulerHost extends Pick<ServeInput, 'history' | 'clock' | 'signal' | 'log'> {
-  /** The host and port of this process. */
-  readonly name: string
-  /** Its current configuration. */
-  readonly outline: () => Outline
-  /** Shows the latest run of a schedule, which any process may have recorded. Unknown schedules are ignored. */
-  readonly showRecorded: (cluster: string, schedule: string, report: Report, ageMs: number) => void
-  /** Reports the workers of the database, each time they were read. */
-  readonly onMembers: (members: readonly FleetMember[]) => Promise<void>
-  /** Reports why the database is not available, or with null, that it is. Only changes have an effect. */
-  readonly onDatabase: (problem: string | null) => void
 }
 
 /**

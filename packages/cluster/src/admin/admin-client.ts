@@ -1,6 +1,7 @@
 import { PreflightError, type ErrorCode } from '@restate-preflight/core'
+import type { AdminEndpoint } from '../options.ts'
 import { errorText } from './error-text.ts'
-import { openExchange, type AdminEndpoint, type AdminReply } from '../http/exchange.ts'
+import { openExchange, type AdminReply } from '../http/exchange.ts'
 
 /** Reads from one Admin API. Each request has a deadline, and rejects with a PreflightError that does not contain the token. */
 export interface AdminClient extends Disposable {

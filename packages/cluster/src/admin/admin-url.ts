@@ -7,8 +7,8 @@ import {
   unencodedPasswordText,
   withoutCredentials,
 } from '@restate-preflight/core/host'
+import type { AdminEndpoint } from '../options.ts'
 import { readText } from '../read-text.ts'
-import type { AdminEndpoint } from '../http/exchange.ts'
 
 const defaultPort = 9070
 

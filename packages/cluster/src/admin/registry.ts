@@ -2,7 +2,6 @@ import { compareText } from '@restate-preflight/core'
 import { instantOf, isRecord } from '@restate-preflight/core/host'
 import type { Deployment, Handler, Service, Subscription } from '@restate-preflight/core/model'
 import { mask, maskText } from '@restate-preflight/wire'
-import type { RawConnection } from '../deployments/known-address.ts'
 import { base62Digits } from '../probes/invocation-id.ts'
 import { codeOptionsOf, onlySet, type RawOptions } from './code-options.ts'
 
@@ -166,4 +165,16 @@ const createdAtOf = (id: string): string | undefined => {
     0,
   )
   return instantOf(ms)
+}
+
+/** The used fields of `GET /deployments/ID`. They contain secrets. */
+export interface RawConnection {
+  readonly uri?: string
+  readonly http_version?: string
+  readonly assume_role_arn?: string | null
+  readonly additional_headers?: Readonly<Record<string, string>>
+  readonly metadata?: Readonly<Record<string, string>>
+  readonly auth?: {
+    readonly GoogleIdToken?: { readonly audience?: string; readonly impersonate_service_account?: string }
+  } | null
 }

@@ -1,4 +1,4 @@
-import type { ErrorRecord, StoredVersions } from '@restate-preflight/core'
+import { type ErrorRecord, errorRecord, type Fact, type StoredVersions } from '@restate-preflight/core'
 import type {
   EpochMetadata,
   IngressCounts,
@@ -11,6 +11,7 @@ import type {
 } from '@restate-preflight/core/model'
 import type { SnapshotCost } from '@restate-preflight/core/host'
 import type { Address } from '../address.ts'
+import { unavailable } from '../transport/fact-of-reply.ts'
 import type { Contact } from './contact.ts'
 import type { RequestPlan } from './plan.ts'
 import type { StoreRead } from './read-through-any.ts'
@@ -48,3 +49,11 @@ export interface Collected {
 export interface Versioned {
   readonly version: number
 }
+
+/** A fact for which no node could be asked. */
+export const notRead = (what: string, collected: Collected, target: string | null = what): Fact<never> =>
+  unavailable(
+    errorRecord('RP6004', { target, message: `none of the nodes that answer could read ${what}` }),
+    collected.startedAt,
+    collected.endedAt,
+  )

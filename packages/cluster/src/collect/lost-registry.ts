@@ -1,9 +1,9 @@
 import type { StoredVersions } from '@restate-preflight/core'
 import { cachedVersion } from '@restate-preflight/core/helpers'
-import { readCached } from '../metadata/read.ts'
 import type { Reply } from '../transport/reply.ts'
 import type { Collection } from './collection.ts'
 import type { Contact } from './contact.ts'
+import { readCached } from './read-cached.ts'
 
 /**
  * The codecs in which nodes hold a registry that the store has lost. Their settings do not show this: a registry is compressed by its next

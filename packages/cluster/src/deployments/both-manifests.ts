@@ -1,9 +1,10 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import type { Manifest } from '@restate-preflight/core/host'
 import { openAdminClient } from '../admin/admin-client.ts'
+import type { RawConnection } from '../admin/registry.ts'
 import type { Candidate } from './candidate.ts'
 import { discoveredIn, type RawRegistered } from './contracts.ts'
-import { ignoredOptions, type RawConnection } from './known-address.ts'
+import { ignoredOptions } from './known-address.ts'
 import { adminEndpointIn, type AdminOptions } from './with-deployment-facts.ts'
 
 /** Many endpoints cannot be reached from a pipeline, which must not delay it for long. */

@@ -1,6 +1,7 @@
 import type { Manifest, RegistrationOutcome } from '@restate-preflight/core/host'
 import { jsonOf } from '../admin/admin-client.ts'
-import { openExchange, type AdminEndpoint, type AdminReply } from '../http/exchange.ts'
+import { openExchange, type AdminReply } from '../http/exchange.ts'
+import type { AdminEndpoint } from '../options.ts'
 import { type Candidate, withoutSecrets } from './candidate.ts'
 import { discoveredIn, type RawRegistered } from './contracts.ts'
 

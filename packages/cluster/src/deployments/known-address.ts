@@ -1,17 +1,6 @@
 import type { IgnoredOption } from '@restate-preflight/core/host'
+import type { RawConnection } from '../admin/registry.ts'
 import type { Candidate } from './candidate.ts'
-
-/** The used fields of `GET /deployments/ID`. They contain secrets. */
-export interface RawConnection {
-  readonly uri?: string
-  readonly http_version?: string
-  readonly assume_role_arn?: string | null
-  readonly additional_headers?: Readonly<Record<string, string>>
-  readonly metadata?: Readonly<Record<string, string>>
-  readonly auth?: {
-    readonly GoogleIdToken?: { readonly audience?: string; readonly impersonate_service_account?: string }
-  } | null
-}
 
 /** The options of a candidate that differ from those of the deployment at its address. Only their names are returned. */
 export const ignoredOptions = (candidate: Candidate, registered: RawConnection): readonly IgnoredOption[] => {

@@ -5,11 +5,12 @@ import {
   toErrorRecord,
 } from '@restate-preflight/core/host'
 import type { AdminClient } from '../admin/admin-client.ts'
-import type { AdminEndpoint } from '../http/exchange.ts'
+import type { RawConnection } from '../admin/registry.ts'
+import type { AdminEndpoint } from '../options.ts'
 import type { Candidate } from './candidate.ts'
 import { latestIn } from './contracts.ts'
 import { dryRun } from './dry-run.ts'
-import { ignoredOptions, type RawConnection, respelled } from './known-address.ts'
+import { ignoredOptions, respelled } from './known-address.ts'
 import type { UncheckedManifest } from './manifest.ts'
 
 /** The content of a file, or a running copy of the service. */

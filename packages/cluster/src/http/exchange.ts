@@ -1,14 +1,13 @@
 import { PreflightError } from '@restate-preflight/core'
 import { codeOf, formatDuration } from '@restate-preflight/core/host'
 import { classifyConnection, diagnosisOf } from '../errors/connection.ts'
+import type { AdminEndpoint } from '../options.ts'
 import { readBody } from './body.ts'
 import type { FailedRequest } from './request.ts'
 import { jsonFitsInMemory, tooLargeForMemory } from '../memory.ts'
 import { notePause, sitOutPause } from './pauses.ts'
 import { proxyAdvice } from './proxy.ts'
-import { type AdminEndpoint, openTransport } from './transport.ts'
-
-export type { AdminEndpoint }
+import { openTransport } from './transport.ts'
 
 /** A response with any status. */
 export interface AdminReply {

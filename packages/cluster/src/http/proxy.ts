@@ -1,13 +1,7 @@
 import { BlockList, isIP } from 'node:net'
 import { PreflightError } from '@restate-preflight/core'
 import { hasUnencodedPassword, unencodedPasswordText } from '@restate-preflight/core/host'
-
-/** The proxies for `http` and `https` URLs, and the hosts that need none. Each can be empty. The URLs can contain credentials. */
-export interface Proxies {
-  readonly httpProxy: string
-  readonly httpsProxy: string
-  readonly noProxy: string
-}
+import type { Proxies } from '../options.ts'
 
 /**
  * Parses the value of `--proxy`: a URL, or `env` for the usual variables. Like Restate's CLI, it selects the variable by the scheme of

@@ -1,33 +1,10 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import { urlToHttpOptions } from 'node:url'
-import { codeOf, type Passage } from '@restate-preflight/core/host'
+import { codeOf } from '@restate-preflight/core/host'
 import type { Dispatcher } from 'undici'
+import type { AdminEndpoint } from '../options.ts'
 import { type FailedRequest, openAgent, request } from './request.ts'
-import { alsoTrusting, type TlsMaterial, tlsOptions } from '../tls.ts'
-import type { Proxies } from './proxy.ts'
-
-/** Where an Admin API is, and how to connect to it. */
-export interface AdminEndpoint {
-  /** As `parseAdminUrl` returns it. */
-  readonly url: string
-  /** A Unix socket to connect to instead of the host in the URL. */
-  readonly socketPath?: string | undefined
-  /** Where to connect instead of the host in the URL. */
-  readonly passage?: Passage<AbortSignal> | undefined
-  /** The forward proxies for `url`. With null, a failed connection suggests them. */
-  readonly proxies?: Proxies | null | undefined
-  /** Sent as a bearer token, only to `url`. */
-  readonly token?: string | undefined
-  /** What to do if the token is not accepted, instead of the usual advice. */
-  readonly tokenFix?: string | undefined
-  /** User name and password in Base64. Sent if there is no token. */
-  readonly basicAuth?: string | undefined
-  readonly tls?: TlsMaterial | undefined
-  /** Default: 3000. */
-  readonly connectTimeoutMs?: number | undefined
-  /** Timeout for each request, including the connection. Default: 13000. */
-  readonly timeoutMs?: number | undefined
-}
+import { alsoTrusting, tlsOptions } from '../tls.ts'
 
 /** The connections to an Admin API. */
 export interface Transport extends Disposable {

@@ -12,12 +12,13 @@ import { assemble } from '../assemble/assemble.ts'
 import { membersOf, type SnapshotMember } from '../collect/members.ts'
 import type { AllCollected } from '../collect/admin-readers.ts'
 import type { Contact, Route } from '../collect/contact.ts'
+import { readCached } from '../collect/read-cached.ts'
 import { mostTelling, readThroughAny } from '../collect/read-through-any.ts'
 import { readStored, readVersion, routesAmong } from '../collect/routes.ts'
 import { createMeter } from '../transport/meter.ts'
 import type { Reply } from '../transport/reply.ts'
 import type { CallContext } from '../transport/session.ts'
-import { readCached, readOf, unread, type MetadataRead } from './read.ts'
+import { readOf, unread, type MetadataRead } from './read.ts'
 
 /** A registered node, or one that answered. */
 export interface ReaderNode extends MetadataNode {

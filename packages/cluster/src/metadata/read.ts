@@ -1,10 +1,8 @@
 import { errorRecord, type ErrorRecord } from '@restate-preflight/core'
-import type { CachedKey, MetadataContent, MetadataNode, MetadataReading } from '@restate-preflight/core/host'
+import type { MetadataContent, MetadataNode, MetadataReading } from '@restate-preflight/core/host'
 import type { Instant } from '@restate-preflight/core/model'
-import { MetadataKind, rpcs, type VersionedValue } from '@restate-preflight/wire'
-import type { Contact } from '../collect/contact.ts'
-import { mapReply, type Reply } from '../transport/reply.ts'
-import type { CallContext } from '../transport/session.ts'
+import type { VersionedValue } from '@restate-preflight/wire'
+import type { Reply } from '../transport/reply.ts'
 import { contentOf } from './content.ts'
 
 /** The result of reading a key from one source. */
@@ -16,24 +14,6 @@ export type MetadataRead = {
   | { readonly status: 'absent' }
   | { readonly status: 'unread'; readonly error: ErrorRecord }
 )
-
-/** Reads a value from the cache of a node. Cached values have no envelope, so no version. */
-export const readCached = async (
-  { session }: Contact,
-  key: CachedKey,
-  call: CallContext,
-): Promise<Reply<VersionedValue>> =>
-  mapReply(await session.call(rpcs.getMetadata, { kind: kinds[key] }, call), ({ encoded }) => ({
-    bytes: encoded,
-    version: undefined,
-  }))
-
-const kinds: Readonly<Record<CachedKey, MetadataKind>> = {
-  nodes_config: MetadataKind.NODES_CONFIGURATION,
-  partition_table: MetadataKind.PARTITION_TABLE,
-  bifrost_config: MetadataKind.LOGS,
-  schema_registry: MetadataKind.SCHEMA,
-}
 
 /** Converts a reply to the final result. */
 export const readOf = (

@@ -1,6 +1,5 @@
 import { errorRecord, type ErrorRecord, type Fact, type MetadataDigest } from '@restate-preflight/core'
 import type { DecodeFailure, Instant, MetadataValue } from '@restate-preflight/core/model'
-import type { Collected } from '../collect/collected.ts'
 import type { Reply } from './reply.ts'
 
 /** A reply as a fact; `node` is the key of the node that answered. */
@@ -15,14 +14,6 @@ export const unavailable = (error: ErrorRecord, askedAt: Instant, gaveUpAt: Inst
   askedAt,
   gaveUpAt,
 })
-
-/** A fact for which no node could be asked. */
-export const notRead = (what: string, collected: Collected, target: string | null = what): Fact<never> =>
-  unavailable(
-    errorRecord('RP6004', { target, message: `none of the nodes that answer could read ${what}` }),
-    collected.startedAt,
-    collected.endedAt,
-  )
 
 export const digestOf = <T extends { readonly version: number }>({
   version,

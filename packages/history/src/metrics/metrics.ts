@@ -393,3 +393,6 @@ const longestLogs = (snapshot: Snapshot | undefined): readonly LogReading[] => {
     .toSorted((a, b) => b.records - a.records)
     .slice(0, maxLogs)
 }
+
+/** `leaders N1` for a node, `log-length 12` for a log, `nodes-serving` for the cluster. */
+export type Numbers = Readonly<Record<string, number>>

@@ -3,22 +3,13 @@ import { needsNewerNode } from '@restate-preflight/core/host'
 import { checkLocation, historyName, isPostgresUrl } from '../location.ts'
 import { canPack } from '../rules/pack.ts'
 import { sqliteBackend, type SqliteOptions } from '../sqlite/sqlite-backend.ts'
-import type { Backend, Queries, StoreContext } from '../store/database.ts'
+import type { Access, Backend, Queries, StoreContext } from '../store/database.ts'
 
 export interface HistoryOptions extends SqliteOptions {
   /** Receives RP1240 for each damaged value that is skipped. */
   readonly onDamage?: (error: PreflightError) => void
   /** The clock. Default: `Date.now`. */
   readonly now?: () => number
-}
-
-/** A database that is opened when it is first needed. If that fails, the next access tries again. Errors have a code. */
-export interface Access extends AsyncDisposable {
-  /** The file, or the URL without its password. */
-  readonly name: string
-  read<T>(action: (session: StoreContext) => Promise<T>): Promise<T>
-  /** Applies all changes of the action or none. */
-  write<T>(action: (session: StoreContext) => Promise<T>): Promise<T>
 }
 
 /**

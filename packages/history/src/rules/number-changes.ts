@@ -1,4 +1,4 @@
-import type { Numbers } from '../store/history.ts'
+import type { Numbers } from '../metrics/metrics.ts'
 
 /**
  * The numbers that differ from those of a base; null for one that is gone. A number that the base has is named by its position there,

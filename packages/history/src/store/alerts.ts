@@ -1,8 +1,7 @@
 import type { Report } from '@restate-preflight/engine'
 import { sql } from 'kysely'
 import { parsed } from '../rules/pack.ts'
-import type { Access } from '../open/access.ts'
-import type { Queries, StoreContext, Tables } from './database.ts'
+import type { Access, Queries, StoreContext, Tables } from './database.ts'
 import type { Decision, FleetParts, NewAlert, StoredAlert, Watch, WatchedRun } from './watch.ts'
 
 /** Per cluster. A limit by number does not depend on a clock. */

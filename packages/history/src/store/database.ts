@@ -69,3 +69,12 @@ export interface Tables {
     retry_at: number | null
   }
 }
+
+/** A database that is opened when it is first needed. If that fails, the next access tries again. Errors have a code. */
+export interface Access extends AsyncDisposable {
+  /** The file, or the URL without its password. */
+  readonly name: string
+  read<T>(action: (session: StoreContext) => Promise<T>): Promise<T>
+  /** Applies all changes of the action or none. */
+  write<T>(action: (session: StoreContext) => Promise<T>): Promise<T>
+}

@@ -1,7 +1,7 @@
 import type { PreflightError, Snapshot } from '@restate-preflight/core'
 import type { Recording } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
-import type { MetricId } from '../metrics/metrics.ts'
+import type { MetricId, Numbers } from '../metrics/metrics.ts'
 import type { Identity } from '../rules/identity.ts'
 import type { Period, PeriodKind } from '../rules/period.ts'
 import type { Watch, WatchedRun } from './watch.ts'
@@ -85,9 +85,6 @@ export interface RecordedRun {
   /** Number of counted findings. */
   readonly findings: number
 }
-
-/** `leaders N1` for a node, `log-length 12` for a log, `nodes-serving` for the cluster. */
-export type Numbers = Readonly<Record<string, number>>
 
 /** A run with everything that the history still has of it. */
 export interface ExportedRun extends Omit<RecordedRun, 'at'> {

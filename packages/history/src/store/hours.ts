@@ -1,8 +1,8 @@
-import { isOfMetric, metrics } from '../metrics/metrics.ts'
+import { isOfMetric, metrics, type Numbers } from '../metrics/metrics.ts'
 import { hourOf } from '../rules/clock.ts'
 import { parsed } from '../rules/pack.ts'
 import type { Queries } from './database.ts'
-import type { Numbers, RecordedCluster, RecordedNumbers } from './history.ts'
+import type { RecordedCluster, RecordedNumbers } from './history.ts'
 
 const ofServices = metrics.filter(({ per }) => per === 'service')
 

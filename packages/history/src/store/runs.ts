@@ -1,12 +1,12 @@
 import { hourMs } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
-import { isOfMetric } from '../metrics/metrics.ts'
+import { isOfMetric, type Numbers } from '../metrics/metrics.ts'
 import { hourOf } from '../rules/clock.ts'
 import { numberChangesOf, type NumberChanges, numberReaderOf, withChanges } from '../rules/number-changes.ts'
 import { pack, parsed, unpack } from '../rules/pack.ts'
 import { reportIn, reportText } from '../rules/report-text.ts'
 import type { Queries, StoreContext } from './database.ts'
-import type { Numbers, NumbersQuery, RecordedNumbers, RecordedRun, RunsQuery } from './history.ts'
+import type { NumbersQuery, RecordedNumbers, RecordedRun, RunsQuery } from './history.ts'
 
 /** A run with everything that is stored of it. */
 export interface WholeRun extends RecordedRun {

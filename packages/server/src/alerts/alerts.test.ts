@@ -8,8 +8,8 @@ import { expect, it, vi } from 'vitest'
 import { startReceiver, webhookAt } from '../../test/receiver.ts'
 import { failing, reportOf } from '../../test/reports.ts'
 import { eventually, explain, watchedClusterOf, settings, started, workplace } from '../../test/serving.ts'
+import type { SchedulerHost } from '../fleet/scheduler-host.ts'
 import { localScheduler } from '../schedule.ts'
-import type { SchedulerHost } from '../serve.ts'
 import type { Setup } from '../setup.ts'
 
 vi.setConfig({ testTimeout: 60_000 })

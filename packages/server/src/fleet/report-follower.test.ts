@@ -1,8 +1,8 @@
 import type { Report } from '@restate-preflight/engine'
 import { expect, it } from 'vitest'
 import { serveClock } from '../clock.ts'
-import type { SchedulerHost } from '../serve.ts'
 import { reportFollower } from './report-follower.ts'
+import type { SchedulerHost } from './scheduler-host.ts'
 
 /** A history with one run, whose report only arrives when the test lets it. */
 const slowHistory = () => {

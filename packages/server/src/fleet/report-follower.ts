@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises'
 import { PreflightError } from '@restate-preflight/core'
-import type { SchedulerHost } from '../serve.ts'
 import { checkKey } from '../task.ts'
+import type { SchedulerHost } from './scheduler-host.ts'
 
 /** Shows the reports that any worker has recorded. */
 interface ReportFollower {

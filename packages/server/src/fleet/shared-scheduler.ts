@@ -2,12 +2,12 @@ import { randomUUID } from 'node:crypto'
 import { setTimeout } from 'node:timers/promises'
 import { PreflightError } from '@restate-preflight/core'
 import { historyName } from '@restate-preflight/history'
-import type { SchedulerHost } from '../serve.ts'
 import type { Scheduler, Task } from '../task.ts'
 import type { JobQueue, QueuedTask } from './job-queue.ts'
 import { isAbandoned, queuesFor } from './queues.ts'
 import { reportFollower } from './report-follower.ts'
 import { afterLeaving, configurationOf, type FleetMember, membersIn, withPresence } from './roster.ts'
+import type { SchedulerHost } from './scheduler-host.ts'
 import { firstDelayMs, nextTurnAt, resumedDelayMs } from './turns.ts'
 
 export interface Worker {

@@ -1,15 +1,8 @@
 import { facts, type Snapshot } from '@restate-preflight/core'
 import { collectedAt, ofCluster, withFacts } from '@restate-preflight/core/host'
 import type { Deployment, OutageLimit } from '@restate-preflight/core/model'
-import {
-  type ClusterBuilder,
-  clusterBuilder,
-  deployment,
-  invocations,
-  openCalls,
-  outcomes,
-  service,
-} from '../index.ts'
+import { type ClusterBuilder, clusterBuilder } from '../cluster-builder.ts'
+import { deployment, invocations, openCalls, outcomes, service } from '../service-builders.ts'
 import { type Call, groupsAt } from './groups.ts'
 
 /** A time in seconds after the registration of dp_2. */
