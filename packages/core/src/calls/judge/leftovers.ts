@@ -13,30 +13,63 @@ import { thresholds } from './thresholds.ts'
 
 type Judged = HandlerCalls & CallVerdict
 
+/** The calls that arrived before a release. */
+interface Queue {
+  /** Those that were open at the release. */
+  readonly waiting: readonly CallGroup[]
+  /** Those of `waiting` that have succeeded since, after a long wait. */
+  readonly served: readonly CallGroup[]
+  /** Those that had already ended. */
+  readonly ended: readonly CallGroup[]
+}
+
 /** Whether a queue from before the release is being worked off. `all` has the calls of the handler on all deployments, with their real times. */
-export const worksOffQueue = (
-  all: readonly CallGroup[],
-  { releaseSeconds, lateSeconds, limits }: Judged,
-): boolean => {
-  const earlier = all.filter((group) => startedAgo(group).newest > releaseSeconds)
-  const queue = earlier.filter((group) => isOpen(group) || changedAgo(group).newest <= releaseSeconds)
-  const done = queue.filter((group) => hasSucceeded(group) && group.seconds >= lateSeconds)
-  if (done.length === 0 || countOf(queue) < limits.calls) return false
-  // Calls that are merely slow are overtaken by quick ones. So are the queues behind failing keys, but their heads have had errors.
-  const headSeconds = startedAgo(...done).oldest - thresholds.freshSeconds
-  const overtakers = earlier.filter(
-    (group) => !queue.includes(group) && startedAgo(group).oldest < headSeconds,
-  )
-  if (countOf(overtakers) >= countOf(queue) && done.every(({ erredSeconds }) => erredSeconds === undefined))
-    return false
-  const idleSeconds = changedAgo(...done).newest
+export const worksOffQueue = (all: readonly CallGroup[], judged: Judged): boolean => {
+  const queue = findQueue(all, judged)
+  const isLong = queue.served.length > 0 && countOf(queue.waiting) >= judged.limits.calls
+  if (!isLong || isMerelySlow(queue)) return false
+  return isServedNow(queue, judged) || isRestShrinking(all, queue, judged)
+}
+
+const findQueue = (all: readonly CallGroup[], { releaseSeconds, lateSeconds }: Judged): Queue => {
+  const isBeforeRelease = (secondsAgo: number): boolean => secondsAgo > releaseSeconds
+  const hadEnded = (group: CallGroup): boolean => !isOpen(group) && isBeforeRelease(changedAgo(group).newest)
+  const earlier = all.filter((group) => isBeforeRelease(startedAgo(group).newest))
+  const waiting = earlier.filter((group) => !hadEnded(group))
+  const served = waiting.filter((group) => hasSucceeded(group) && group.seconds >= lateSeconds)
+  return { waiting, served, ended: earlier.filter(hadEnded) }
+}
+
+/** Calls that are merely slow are overtaken by quick ones. So are the queues behind failing keys, but their heads have had errors. */
+const isMerelySlow = ({ waiting, served, ended }: Queue): boolean => {
+  if (served.some(({ erredSeconds }) => erredSeconds !== undefined)) return false
+  const headSecondsAgo = startedAgo(...served).oldest - thresholds.freshSeconds
+  const arrivedAfterHead = ended.filter((group) => startedAgo(group).oldest < headSecondsAgo)
+  return countOf(arrivedAfterHead) >= countOf(waiting)
+}
+
+/** Whether the time since the last served call is an ordinary pause, given the pace since the release. */
+const isServedNow = ({ served }: Queue, { releaseSeconds, lateSeconds, limits }: Judged): boolean => {
+  const idleSeconds = changedAgo(...served).newest
   const workedSeconds = releaseSeconds - idleSeconds
-  const pause = Math.min((thresholds.lateFactor * workedSeconds) / countOf(done), lateSeconds)
-  if (idleSeconds < Math.max(limits.seconds, pause)) return true
-  // The calls that have arrived meanwhile form the rest of the queue.
+  const pauseSeconds = Math.min((thresholds.lateFactor * workedSeconds) / countOf(served), lateSeconds)
+  return idleSeconds < Math.max(limits.seconds, pauseSeconds)
+}
+
+/** The calls that have arrived meanwhile form the rest of the queue. They get a time like the one that its first part took. */
+const isRestShrinking = (
+  all: readonly CallGroup[],
+  { served }: Queue,
+  { releaseSeconds }: Judged,
+): boolean => {
+  const workedSeconds = releaseSeconds - changedAgo(...served).newest
+  const isInTime = releaseSeconds < thresholds.ordinaryFactor * workedSeconds
+  return isInTime && countOpen(all, 0) < countOpen(all, releaseSeconds / 2)
+}
+
+const countOpen = (all: readonly CallGroup[], secondsAgo: number): number => {
   const ended = all.filter((group) => !isOpen(group))
-  const openAt = (age: number): number => countOlder(all, 'started', age) - countOlder(ended, 'changed', age)
-  return releaseSeconds < thresholds.ordinaryFactor * workedSeconds && openAt(0) < openAt(releaseSeconds / 2)
+  return countOlder(all, 'started', secondsAgo) - countOlder(ended, 'changed', secondsAgo)
 }
 
 /** The calls without those that failed during the overlap with an error of the incident that the release was made in. */
