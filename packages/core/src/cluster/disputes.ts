@@ -1,4 +1,5 @@
 import { facts } from '../facts/facts.ts'
+import type { GossipView } from '../model/index.ts'
 import { nodeKey, type Snapshot, valuesOf } from '../snapshot/snapshot.ts'
 import { type WrongClock, wrongClocks } from './clocks.ts'
 
@@ -15,29 +16,45 @@ export interface Dispute {
  */
 export const disputesIn = (snapshot: Snapshot): ReadonlyMap<string, Dispute> => {
   const views = valuesOf(snapshot, facts.gossip)
-  const clocks = new Map(
-    wrongClocks(valuesOf(snapshot, facts.clock), valuesOf(snapshot, facts.settings)).map((own) => [
-      own.node,
-      own,
-    ]),
-  )
-  const denials = Map.groupBy(
-    [...views].flatMap(([by, { nodes }]) =>
-      nodes.flatMap(({ id, state }) => (state === 'alive' ? [] : [{ node: nodeKey(id), by }])),
-    ),
-    ({ node }) => node,
-  )
-  const isRejected = (viewer: string): boolean =>
-    clocks.has(viewer) ||
-    (views.size > 1 && denials.get(viewer)?.filter(({ by }) => by !== viewer).length === views.size - 1)
-  const rejected = new Set([...views.keys()].filter(isRejected))
-  return new Map(
-    [...new Set([...clocks.keys(), ...denials.keys()])].flatMap((node) => {
-      const deniedBy = (denials.get(node) ?? [])
-        .map(({ by }) => by)
-        .filter((by) => rejected.has(node) || !rejected.has(by))
-      const clock = clocks.get(node) ?? null
-      return deniedBy.length === 0 && clock === null ? [] : [[node, { deniedBy, clock }] as const]
-    }),
-  )
+  const denials = collectDenials(views)
+  const disputes = new Map<string, Dispute>()
+  const rejected = findRejected(views, denials)
+  for (const clock of wrongClocks(valuesOf(snapshot, facts.clock), valuesOf(snapshot, facts.settings))) {
+    disputes.set(clock.node, { deniedBy: [], clock })
+    if (views.has(clock.node)) rejected.add(clock.node)
+  }
+  for (const [node, viewers] of denials) {
+    const trusted = viewers.filter((viewer) => !rejected.has(viewer))
+    const deniedBy = rejected.has(node) ? viewers : trusted
+    if (deniedBy.length > 0) disputes.set(node, { deniedBy, clock: disputes.get(node)?.clock ?? null })
+  }
+  return disputes
+}
+
+/** The gossip of each admin node, by node key. */
+type Views = ReadonlyMap<string, GossipView>
+
+/** Node key → the admin nodes that see it as suspect or dead. */
+type Denials = ReadonlyMap<string, readonly string[]>
+
+const collectDenials = (views: Views): Denials => {
+  const denials = new Map<string, readonly string[]>()
+  for (const [viewer, { nodes }] of views) {
+    for (const { id, state } of nodes) {
+      const node = nodeKey(id)
+      if (state !== 'alive') denials.set(node, [...(denials.get(node) ?? []), viewer])
+    }
+  }
+  return denials
+}
+
+/** The admin nodes that all other admin nodes deny. */
+const findRejected = (views: Views, denials: Denials): Set<string> => {
+  const rejected = new Set<string>()
+  const peerCount = views.size - 1
+  for (const node of views.keys()) {
+    const denyingPeers = (denials.get(node) ?? []).filter((viewer) => viewer !== node)
+    if (peerCount > 0 && denyingPeers.length === peerCount) rejected.add(node)
+  }
+  return rejected
 }
