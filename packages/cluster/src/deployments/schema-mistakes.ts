@@ -20,7 +20,12 @@ export const schemaMistakes = (root: unknown, version: string): readonly string[
   const isValid = hasAbility(version, 'strict-patterns') ? isEcmaPattern : isPattern
   // Before 2019, a pattern must be valid even if it is not used.
   const refused = parts.find(({ schema }) => draft < 2019 && !patternsIn(schema).every(isValid))
-  return refused === undefined ? unresolved(parts, draft) : [`${refused.path} has an invalid pattern`]
+  if (refused !== undefined) return [`${refused.path} has an invalid pattern`]
+  const document = readDocument(root, parts, draft)
+  const mistakes = parts.flatMap((part) => checkForeignReference(part, document))
+  for (const part of listReachable(document))
+    mistakes.push(...checkReference(part, document), ...checkPatterns(part, document))
+  return mistakes
 }
 
 const drafts = new Map(Object.entries<Draft>({ '04': 4, '06': 6, '07': 7, '2019-09': 2019, '2020-12': 2020 }))
@@ -59,40 +64,83 @@ const partsOf = (part: Part, draft: number): readonly Part[] => [
   ...childrenOf(part, draft).flatMap((child) => partsOf(child, draft)),
 ]
 
-/** A schema within the schema that has its own `$id` changes what references mean, so these are not judged. */
-const unresolved = (parts: readonly Part[], draft: number): readonly string[] => {
-  const [root = { schema: true, path: '#' }, ...inner] = parts
-  const hasScopes = inner.some(({ schema }) => '$id' in objectIn(schema))
-  const { $id: id } = objectIn(root.schema)
-  const base = typeof id === 'string' ? id.replace(/#$/, '') : ''
-  const refOf = ({ schema }: Part): string | undefined => {
-    const { $ref: ref } = objectIn(schema)
-    if (typeof ref !== 'string' || hasScopes || /^https?:\/\/json-schema\.org\/draft/.test(ref))
-      return undefined
-    return ref.replace(/^[^#]*#?/, (start) => (['', base].includes(start.replace(/#$/, '')) ? '#' : start))
+/** A whole schema, and what its references depend on. */
+interface Document {
+  readonly root: unknown
+  readonly draft: number
+  /** Its `$id`, or an empty string. */
+  readonly base: string
+  /** A schema within it that has its own `$id` changes what references mean, so these are not judged. */
+  readonly hasScopes: boolean
+  /** `#NAME` → the schema with that `$anchor`. */
+  readonly anchors: ReadonlyMap<string, unknown>
+}
+
+const readDocument = (root: unknown, parts: readonly Part[], draft: number): Document => {
+  const { $id: id } = objectIn(root)
+  return {
+    root,
+    draft,
+    base: typeof id === 'string' ? id.replace(/#$/, '') : '',
+    hasScopes: parts.slice(1).some(({ schema }) => '$id' in objectIn(schema)),
+    anchors: new Map(parts.map(({ schema }) => [`#${String(objectIn(schema)['$anchor'])}`, schema])),
   }
-  const mistakes = parts.flatMap((part) =>
-    refOf(part)?.startsWith('#') === false ? `${part.path}/$ref names another document` : [],
-  )
-  const anchors = new Map(parts.map((part) => [`#${String(objectIn(part.schema)['$anchor'])}`, part.schema]))
-  const reached = new Map([[root.schema, root]])
-  for (const part of reached.values()) {
-    const ref = refOf(part)
-    const target = ref?.startsWith('#') === true ? (anchors.get(ref) ?? pointedAt(ref, root.schema)) : true
-    if (target === undefined) mistakes.push(`${part.path}/$ref names ${ref ?? ''}, which does not exist`)
-    // The names of generic types can have brackets, which a URI must escape.
-    else if (/[[\]]/.test(ref ?? '')) mistakes.push(`${part.path}/$ref is not a valid URI`)
-    // Before 2019, the keywords next to a reference are ignored.
-    const isIgnored = draft < 2019 && '$ref' in objectIn(part.schema)
-    if (!isIgnored && !patternsIn(part.schema).every(isPattern))
-      mistakes.push(`${part.path} has an invalid pattern`)
-    const next = [
-      { schema: target, path: ref ?? '' },
-      ...(isIgnored ? [] : childrenOf(part, draft, ['$defs', 'definitions'])),
-    ]
-    for (const one of next) if (!reached.has(one.schema)) reached.set(one.schema, one)
+}
+
+/** The reference of a schema, if it is judged. It begins with `#` if it names a part of this document. */
+const readReference = ({ schema }: Part, { base, hasScopes }: Document): string | undefined => {
+  const { $ref: ref } = objectIn(schema)
+  if (typeof ref !== 'string' || hasScopes || /^https?:\/\/json-schema\.org\/draft/.test(ref))
+    return undefined
+  const [address = ''] = ref.split('#')
+  return address === '' || address === base ? `#${ref.slice(address.length + 1)}` : ref
+}
+
+const resolveReference = (ref: string, { anchors, root }: Document): unknown =>
+  anchors.get(ref) ?? pointedAt(ref, root)
+
+/** Before 2019, the keywords next to a reference are ignored. */
+const hasOnlyReference = ({ schema }: Part, { draft }: Document): boolean =>
+  draft < 2019 && '$ref' in objectIn(schema)
+
+/** The parts that validation can reach from the root, the nearest first. Definitions are only reached by references. */
+const listReachable = (document: Document): readonly Part[] => {
+  const reached = new Map<unknown, Part>()
+  let level: readonly Part[] = [{ schema: document.root, path: '#' }]
+  while (level.length > 0) {
+    const next: Part[] = []
+    for (const part of level) {
+      if (reached.has(part.schema)) continue
+      reached.set(part.schema, part)
+      const ref = readReference(part, document)
+      if (ref?.startsWith('#') === true) next.push({ schema: resolveReference(ref, document), path: ref })
+      if (hasOnlyReference(part, document)) continue
+      for (const child of childrenOf(part, document.draft, ['$defs', 'definitions'])) next.push(child)
+    }
+    level = next
   }
-  return mistakes
+  return [...reached.values()]
+}
+
+/** Restate refuses a reference to another document even if it is never used. */
+const checkForeignReference = (part: Part, document: Document): readonly string[] => {
+  const ref = readReference(part, document)
+  if (ref === undefined || ref.startsWith('#')) return []
+  return [`${part.path}/$ref names another document`]
+}
+
+const checkReference = (part: Part, document: Document): readonly string[] => {
+  const ref = readReference(part, document)
+  if (ref === undefined) return []
+  if (ref.startsWith('#') && resolveReference(ref, document) === undefined)
+    return [`${part.path}/$ref names ${ref}, which does not exist`]
+  // The names of generic types can have brackets, which a URI must escape.
+  return /[[\]]/.test(ref) ? [`${part.path}/$ref is not a valid URI`] : []
+}
+
+const checkPatterns = (part: Part, document: Document): readonly string[] => {
+  if (hasOnlyReference(part, document) || patternsIn(part.schema).every(isPattern)) return []
+  return [`${part.path} has an invalid pattern`]
 }
 
 const pointedAt = (ref: string, root: unknown): unknown => {
