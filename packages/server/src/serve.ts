@@ -29,7 +29,7 @@ import type { Setup } from './setup.ts'
 import { summaryOf } from './summary.ts'
 import { checkKey, type Scheduler } from './task.ts'
 import { deliveryTasks, watchTasks } from './tasks.ts'
-import { removalCloser, show, showLastCronRuns, type Watching } from './watcher.ts'
+import { removalCloser, show, showLastCronRuns, type Watching } from './watcher/check-once.ts'
 
 export interface ServeInput {
   readonly setup: Setup

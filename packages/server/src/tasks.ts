@@ -8,7 +8,7 @@ import { clockToleranceMs } from './clock.ts'
 import { clustersIn } from './fleet/outline.ts'
 import type { Setup } from './setup.ts'
 import { checkKey, type Task } from './task.ts'
-import { checkOnce, reportOutdated, type Watching } from './watcher.ts'
+import { checkOnce, reportOutdated, type Watching } from './watcher/check-once.ts'
 
 /** Changes within this time are sent in one message. */
 const deliveryIntervalMs = 2_000

@@ -2,7 +2,7 @@ import { instantOf, messageOf, toErrorRecord } from '@restate-preflight/core/hos
 import type { Report } from '@restate-preflight/engine'
 import { shortAnswerOf } from '@restate-preflight/reporters'
 import type { History } from '@restate-preflight/history'
-import { type EarlierAlerts, stateFromEarlier } from './alerts/earlier-file.ts'
+import { type EarlierAlerts, stateFromEarlier } from '../alerts/earlier-file.ts'
 import {
   afterRun,
   type AlertState,
@@ -12,15 +12,15 @@ import {
   type Watched,
   whenFailed,
   whenOutdated,
-} from './alerts/incidents.ts'
-import type { Ledger, AlertUpdate } from './fleet/ledger.ts'
-import type { Receiver } from './alerts/receivers.ts'
-import type { ServeClock } from './clock.ts'
-import { clustersIn, maxAgeIn, type Outlines, profilesIn } from './fleet/outline.ts'
-import type { LiveClusters } from './live.ts'
-import type { SelfReport } from './self-report.ts'
-import type { WatchedCluster, Schedule } from './setup.ts'
-import { checkKey, type Turn } from './task.ts'
+} from '../alerts/incidents.ts'
+import type { Ledger, AlertUpdate } from '../fleet/ledger.ts'
+import type { Receiver } from '../alerts/receivers.ts'
+import type { ServeClock } from '../clock.ts'
+import { clustersIn, maxAgeIn, type Outlines, profilesIn } from '../fleet/outline.ts'
+import type { LiveClusters } from '../live.ts'
+import type { SelfReport } from '../self-report.ts'
+import type { WatchedCluster, Schedule } from '../setup.ts'
+import { checkKey, type Turn } from '../task.ts'
 
 /** What the tasks about clusters use. */
 export interface Watching extends Ledger {

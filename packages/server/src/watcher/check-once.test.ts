@@ -1,8 +1,8 @@
 import { historyAt } from '@restate-preflight/history'
 import { expect, it } from 'vitest'
-import { startReceiver, webhookAt } from '../test/receiver.ts'
-import { failing, reportOf } from '../test/reports.ts'
-import { eventually, explain, settings, started, watchedClusterOf, workplace } from '../test/serving.ts'
+import { startReceiver, webhookAt } from '../../test/receiver.ts'
+import { failing, reportOf } from '../../test/reports.ts'
+import { eventually, explain, settings, started, watchedClusterOf, workplace } from '../../test/serving.ts'
 
 it('alerts about the failing one of two clusters while the history cannot be opened', async () => {
   // A folder cannot be opened as a database.
