@@ -29,7 +29,9 @@ import type { Setup } from './setup.ts'
 import { summaryOf } from './summary.ts'
 import { checkKey, type Scheduler } from './task.ts'
 import { deliveryTasks, watchTasks } from './tasks.ts'
-import { removalCloser, show, showLastCronRuns, type Watching } from './watcher/check-once.ts'
+import { show, showLastCronRuns } from './watcher/show-results.ts'
+import type { TaskContext } from './watcher/task-context.ts'
+import { removalCloser } from './watcher/unchecked-clusters.ts'
 
 export interface ServeInput {
   readonly setup: Setup
@@ -65,7 +67,7 @@ export const serve = async (input: ServeInput): Promise<void> => {
   let outline = outlineOf(setup.clusters, receivers)
   let members: readonly FleetMember[] = []
   let scheduler: Scheduler | null = null
-  let watchedSince = performance.now()
+  let activeSince = performance.now()
   const isShared = input.sharedScheduler !== undefined
   let isConnected = !isShared
   const self = selfReport()
@@ -115,7 +117,7 @@ export const serve = async (input: ServeInput): Promise<void> => {
     sendFromMemory: memory.add,
     log,
   })
-  const watching = (): Watching => ({
+  const context = (): TaskContext => ({
     ...ledger,
     live,
     history,
@@ -137,9 +139,9 @@ export const serve = async (input: ServeInput): Promise<void> => {
       problem && `The database is not available, so this process checks no cluster: ${problem}`,
     )
     if ((problem === null) === (outage === null)) return
-    const alert = databaseAlert(problem, outage, watching().url, instantOf(clock.now()))
+    const alert = databaseAlert(problem, outage, context().url, instantOf(clock.now()))
     outage = problem === null ? null : alert
-    watchedSince = performance.now()
+    activeSince = performance.now()
     log(`${alert.answer}${problem === null ? '' : `: ${problem}`}`)
     for (const { id } of receivers) memory.add(id, alert)
   }
@@ -148,7 +150,7 @@ export const serve = async (input: ServeInput): Promise<void> => {
     if (watched?.schedules.some(({ profile }) => profile === schedule) === true)
       show({ live, log }, watched, schedule, watched.complete(report), ageMs)
   }
-  const closeRemoved = removalCloser(watching)
+  const closeRemoved = removalCloser(context)
   const onMembers: SchedulerHost['onMembers'] = (current) => {
     members = current
     const workers = workersOf(members)
@@ -173,10 +175,10 @@ export const serve = async (input: ServeInput): Promise<void> => {
   })
   scheduler = shared ?? local
   const start = async () => {
-    if (!isShared) lastRuns = await showLastCronRuns(watching(), setup.clusters)
-    const now = watching()
+    if (!isShared) lastRuns = await showLastCronRuns(context(), setup.clusters)
+    const now = context()
     for (const { host } of receivers) self.count('alert_failures', host, 0)
-    const tasks = watchTasks(now, setup, () => performance.now() - watchedSince)
+    const tasks = watchTasks(now, setup, () => performance.now() - activeSince)
     if (shared === undefined) return local.set([...tasks, ...deliveryTasks(now, outbox, { repeats: true })])
     shared.set([...tasks, ...deliveryTasks(now, stored, { repeats: true })])
     // What is in memory has to be sent while the database is down.
@@ -186,7 +188,7 @@ export const serve = async (input: ServeInput): Promise<void> => {
     setup = next
     receivers = receiversOf(next.settings.alerts)
     outline = outlineOf(next.clusters, receivers)
-    watchedSince = performance.now()
+    activeSince = performance.now()
     live.keep(
       next.clusters.map(({ name, schedules }) => ({
         name,

@@ -8,7 +8,9 @@ import { clockToleranceMs } from './clock.ts'
 import { clustersIn } from './fleet/outline.ts'
 import type { Setup } from './setup.ts'
 import { checkKey, type Task } from './task.ts'
-import { checkOnce, reportOutdated, type Watching } from './watcher/check-once.ts'
+import { checkOnce } from './watcher/check-once.ts'
+import type { TaskContext } from './watcher/task-context.ts'
+import { reportOutdated } from './watcher/unchecked-clusters.ts'
 
 /** Changes within this time are sent in one message. */
 const deliveryIntervalMs = 2_000
@@ -17,11 +19,11 @@ const repeatIntervalMs = 60_000
 /** For what a check does after its own timeout, such as recording the run. */
 const graceMs = 30_000
 
-/** All recurring work of a setup, except for the delivery of alerts. `watchedMs` is the time since it was applied, or since an outage of the database. */
+/** All recurring work of a setup, except for the delivery of alerts. `activeMs` is the time since it was applied, or since an outage of the database. */
 export const watchTasks = (
-  watching: Watching,
+  context: TaskContext,
   { clusters, settings }: Setup,
-  watchedMs: () => number,
+  activeMs: () => number,
 ): readonly Task[] => {
   const shortestMs = Math.min(
     settings.intervalMs,
@@ -41,37 +43,37 @@ export const watchTasks = (
         timeoutMs: schedule.timeoutMs + graceMs,
         label: cluster.label,
         variant: schedule.variant,
-        run: (turn) => checkOnce(watching, cluster, schedule, turn),
+        run: (turn) => checkOnce(context, cluster, schedule, turn),
       })),
     ),
-    service(`outdated ${clustersId}`, tickMs, () => reportOutdated(watching, clusters, watchedMs())),
+    service(`outdated ${clustersId}`, tickMs, () => reportOutdated(context, clusters, activeMs())),
     ...(settings.heartbeat === null
       ? []
       : [
           service(
             `heartbeat ${stableId(settings.heartbeat)}`,
             tickMs,
-            heartbeat(watching, new URL(settings.heartbeat)),
+            heartbeat(context, new URL(settings.heartbeat)),
           ),
         ]),
-    ...(watching.isShared ? [] : [service('clock', tickMs, clockWatcher(watching))]),
+    ...(context.isShared ? [] : [service('clock', tickMs, clockWatcher(context))]),
   ]
 }
 
 /** One task for each receiver, so that one that fails does not delay the others. With `repeats`, Alertmanager also gets the open incidents again. */
 export const deliveryTasks = (
-  watching: Watching,
+  context: TaskContext,
   outbox: Outbox,
   { repeats }: { readonly repeats: boolean },
 ): readonly Task[] =>
-  watching.receivers.map((receiver) => {
+  context.receivers.map((receiver) => {
     let repeatedAt = -Infinity
     const task = service(`deliver ${receiver.id}`, deliveryIntervalMs, async () => {
-      await deliver({ receiver, outbox, self: watching.self, log: watching.log, now: watching.clock.steady })
+      await deliver({ receiver, outbox, self: context.self, log: context.log, now: context.clock.steady })
       const isDue = receiver.format === 'alertmanager' && performance.now() - repeatedAt >= repeatIntervalMs
       if (!isDue || !repeats || (await outbox.waiting(receiver.id)).length > 0) return
       repeatedAt = performance.now()
-      await repeatFiring(watching, receiver)
+      await repeatFiring(context, receiver)
     })
     return { ...task, variant: stableId(receiver.format, JSON.stringify(receiver.headers)) }
   })
@@ -86,22 +88,22 @@ const service = (key: string, intervalMs: number, run: () => Promise<void>): Tas
   run,
 })
 
-const repeatFiring = async (watching: Watching, receiver: Receiver): Promise<void> => {
-  const states = await watching.states()
-  const firing = [...clustersIn(watching.outlines())]
+const repeatFiring = async (context: TaskContext, receiver: Receiver): Promise<void> => {
+  const states = await context.states()
+  const firing = [...clustersIn(context.outlines())]
     .flatMap((key) => states.get(key)?.incidents ?? [])
     .filter(({ last, peak }) => last.status === 'firing' && wants(receiver, last.cluster, peak))
     .map(({ last }) => ({ ...last, previousSeverity: null }))
   const refusal =
     firing.length === 0
       ? null
-      : await sendTo(receiver, firing, { self: watching.self, now: watching.clock.now })
+      : await sendTo(receiver, firing, { self: context.self, now: context.clock.now })
   if (refusal !== null)
-    watching.log(`open alerts could not be sent to ${receiver.host} again: ${refusal.reason}`)
+    context.log(`open alerts could not be sent to ${receiver.host} again: ${refusal.reason}`)
 }
 
 /** Calls the URL if each cluster has been checked since the last call. */
-const heartbeat = ({ live, self, log }: Watching, url: URL): (() => Promise<void>) => {
+const heartbeat = ({ live, self, log }: TaskContext, url: URL): (() => Promise<void>) => {
   let roundStartedAt = performance.now()
   return async () => {
     if (live.all().some(({ name }) => live.ageOf(name) >= performance.now() - roundStartedAt)) return
@@ -114,7 +116,7 @@ const heartbeat = ({ live, self, log }: Watching, url: URL): (() => Promise<void
 }
 
 /** A single process has no other clock to compare with, but it notices when its own is set. */
-const clockWatcher = ({ clock, log }: Watching): (() => Promise<void>) => {
+const clockWatcher = ({ clock, log }: TaskContext): (() => Promise<void>) => {
   let aheadMs = clock.aheadMs()
   return async () => {
     const stepMs = clock.aheadMs() - aheadMs
