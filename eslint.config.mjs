@@ -1,6 +1,9 @@
+import { globSync } from 'node:fs'
 import nx from '@nx/eslint-plugin'
 import { defineConfig, globalIgnores } from 'eslint/config'
+import { importX } from 'eslint-plugin-import-x'
 import tseslint from 'typescript-eslint'
+import { listZones } from './tools/folder-order.mjs'
 import { noLazyCycle } from './tools/no-lazy-cycle.mjs'
 import { onePlaceForWrites } from './tools/one-place-for-writes.mjs'
 
@@ -112,23 +115,16 @@ const hostIsForOthers = {
   message: 'It re-exports core and testkit for authors of checks. In this repository, import those.',
 }
 
-/** Keeps a folder of the engine from importing the folders that build on it. */
-const below = (folder, ...others) => ({
-  files: [`packages/engine/src/${folder}/**/*.ts`],
+const packageRoots = globSync('{packages,plugins}/*/package.json', { cwd: import.meta.dirname }).map((file) =>
+  file.split(/[\\/]/, 2).join('/'),
+)
+
+/** Keeps each folder of a package from importing those that build on it. */
+const orderFolders = (root) => ({
+  files: [`${root}/src/**/*.ts`],
   ignores: tests,
-  rules: {
-    '@typescript-eslint/no-restricted-imports': [
-      'error',
-      {
-        patterns: [
-          {
-            regex: `^(\\.\\./)+(${[...others, 'collect', 'compare', 'plugins', 'redact', 'show-calls', 'wait'].join('|')})/`,
-            message: `That folder builds on ${folder}. See docs/explanation/architecture.md.`,
-          },
-        ],
-      },
-    ],
-  },
+  plugins: { 'import-x': importX },
+  rules: { 'import-x/no-restricted-paths': ['error', { zones: listZones(root) }] },
 })
 
 /** The rules that need types are in .oxlintrc.json. */
@@ -245,9 +241,7 @@ export default defineConfig(
     plugins: { advice: { rules: { 'one-place-for-writes': onePlaceForWrites } } },
     rules: { 'advice/one-place-for-writes': 'error' },
   },
-  below('run'),
-  below('report', 'run'),
-  below('calls', 'run', 'report'),
+  packageRoots.map(orderFolders),
   {
     // Where vitest, oclif, or the host that loads a plugin by name asks for a default export.
     files: [

@@ -1,4 +1,4 @@
-import { existsSync, globSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 
@@ -15,12 +15,4 @@ it('the page on the architecture only names files and folders that exist', () =>
   const paths = page.match(/(?<=`)(?!restate-preflight)[\w-]+\/[\w./-]+(?=`)/gu) ?? []
   expect(paths).toContain('cli/commands/check.ts')
   expect(paths.filter((path) => !exists(path))).toEqual([])
-})
-
-it('the host of the command line imports commands only through their list', () => {
-  const cwd = join(root, 'packages/cli/src')
-  const importing = globSync('**/*.ts', { cwd, exclude: ['commands/**'] }).filter((file) =>
-    /'[./]+commands\//u.test(readFileSync(join(cwd, file), 'utf8')),
-  )
-  expect(importing).toEqual(['commands.ts'])
 })

@@ -1,4 +1,5 @@
 import { ESLint } from 'eslint'
+import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { beforeAll, describe, expect, it } from 'vitest'
 
@@ -77,16 +78,6 @@ describe('imports between packages', { timeout: 60_000 }, () => {
     expect(await rulesBroken(file, imports('core/helpers'))).toEqual([])
   })
 
-  it.each([
-    ['report/gate.ts', '../run/run.ts'],
-    ['run/run.ts', '../wait/wait-for.ts'],
-  ])('%s of the engine may not import %s, which builds on it', async (file, path) => {
-    const text = `import * as other from '${path}'\nexport const theirs = other\n`
-    expect(await rulesBroken(`packages/engine/src/${file}`, text)).toContain(
-      '@typescript-eslint/no-restricted-imports',
-    )
-  })
-
   it('no package may import another one by its path', async () => {
     const text = `import * as fact from '../../../packages/core/src/facts/fact.ts'\nexport const theirs = fact\n`
     expect(await rulesBroken('plugins/health/src/plugin.ts', text)).toContain(boundary)
@@ -102,6 +93,40 @@ describe('imports between packages', { timeout: 60_000 }, () => {
     [e2e, 'local-cluster'],
   ])('%s may import %s', async (file, name) => {
     expect(await rulesBroken(file, imports(name))).not.toContain(boundary)
+  })
+})
+
+describe('imports within a package', { timeout: 60_000 }, () => {
+  const lint = async (file: string, text: string): Promise<string> => {
+    const [result] = await eslint.lintText(`${text}\n`, { filePath: `${root}packages/${file}` })
+    const found = result?.messages.filter(({ ruleId }) => ruleId === 'import-x/no-restricted-paths')
+    return (found ?? []).map(({ message }) => message).join()
+  }
+
+  it.each([
+    "import { lifecycleOf } from '../lifecycle/lifecycle-of.ts'",
+    "import type { ClusterView } from '../lifecycle/cluster-view.ts'",
+    "export * from '../lifecycle/lifecycle-of.ts'",
+    "export const load = () => import('../lifecycle/lifecycle-of.ts')",
+  ])('may not go to a higher folder, except in a test: %s', async (text) => {
+    expect(await lint('core/src/facts/fact.ts', text)).toContain('src/facts may not import src/lifecycle')
+    expect(await lint('core/src/facts/fact.test.ts', text)).toBe('')
+    expect(await lint('core/src/page/new.ts', text)).toBe('')
+  })
+
+  it.each([
+    ['engine/src/report/gate.ts', '../index.ts', 'src/report may not import src/index.ts'],
+    ['server/src/fleet/roster.ts', '../serve.ts', 'src/fleet may not import src/serve.ts'],
+    ['cluster/src/options.ts', './http/exchange.ts', 'a file directly in src may not import src/http'],
+  ])('may not form a cycle through a file outside of the folders: %s', async (file, path, message) => {
+    expect(await lint(file, `import '${path}'`)).toContain(message)
+  })
+
+  it('follow the table of folders in the README of core', () => {
+    const readme = readFileSync(`${root}packages/core/README.md`, 'utf8')
+    const rows = readme.match(/(?<=^\| `)[\w-]+/gmu) ?? []
+    const config = readFileSync(`${root}tools/folder-order.mjs`, 'utf8')
+    expect(config).toContain(`'${rows.join(' ')} *'`)
   })
 })
 
