@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { listen } from '@restate-preflight/local-cluster/harness'
 import { simulate } from '@restate-preflight/testkit/simulation'
@@ -160,7 +161,9 @@ describe('what was written for 5edecae', () => {
   })
 
   it.for(['check', 'gate'])('a quiet %s only names deprecated forms if it does not pass', async (name) => {
-    const config = files.write('no-unit.yaml', 'timeout: 30000')
+    // Not next to the waivers of that release, which accept the node that is down.
+    const config = fixture('no-unit.yaml')
+    writeFileSync(config, 'timeout: 30000')
     const line = [name, '--isolate', '--config', config, '-o', `tap=${path('tap')}`]
     const healthy = [...line, '--from', path('healthy.capture.json.gz'), 'health/node-alive']
     expect(await preflight([...healthy, '-q'])).toMatchObject({ exitCode: 0, stdout: '', stderr: '' })
