@@ -72,7 +72,7 @@ describe('after a restore that has kept the prefix of the snapshots, all calls a
       .poll(async () => (await audit()).findings, eventually)
       .toMatchObject([{ message: 'ahead-of-log' }])
     const steps = stepsText((await askToRemove(cluster, 'n1')).nextSteps)
-    expect(steps).toContain(`explain ${id}`)
+    expect(steps).toContain('explain recover')
     expect(steps).not.toContain('restatectl')
     const { actions } = findingOf(await audit(), id)
     const restarts = actions.findIndex(({ text }) => text.includes('to an empty prefix'))
