@@ -141,8 +141,10 @@ const describeUsualWaits = (own: HandlerVerdict): readonly string[] => {
 const describeOpenWaits = (own: HandlerVerdict): readonly string[] => {
   const released = own.groups.filter(({ started }) => started[0] <= own.releaseSeconds)
   const waiting = released.filter((group) => isOpen(group) && group.position?.kind === 'signal')
-  const position = waiting[0]?.position
-  if (position === undefined || 2 * countOf(waiting) <= countOf(released)) return []
-  const wait = positionText(position, own.service, countOf(waiting))
-  return [`Most calls to ${handlerKey(own)} ${wait}. The code after it was not verified.`]
+  for (const [name, groups] of Map.groupBy(waiting, ({ position }) => position?.name)) {
+    if (2 * countOf(groups) <= countOf(released)) continue
+    const wait = positionText({ kind: 'signal', name }, own.service, countOf(groups))
+    return [`Most calls to ${handlerKey(own)} ${wait}. The code after it was not verified.`]
+  }
+  return []
 }

@@ -56,6 +56,13 @@ describe.for([
     expect(report.notes.join()).toContain('Most calls to Cart/add wait for the promise or signal')
   })
 
+  it('does not name one promise for calls that wait for two', async () => {
+    const waits = calls(260, [0, 130], (index) => [review, payment, {}][index % 3] ?? {})
+    const report = await verify([...arrive(-600, 0, 5), ...waits])
+    expect(report).toMatchObject({ exitCode: 0 })
+    expect(report.notes.join()).not.toContain('Most calls')
+  })
+
   it('needs calls of its own', async () => {
     expect(await verify(arrive(-600, 0, 20))).toMatchObject({ exitCode: 3 })
   })
