@@ -1,5 +1,5 @@
 /** The truth is whether the server of the image starts on the data of the node. */
-import { writeFile } from 'node:fs/promises'
+import { rm, writeFile } from 'node:fs/promises'
 import { lacksServer, type LocalCluster, serverBinary, startCluster } from '@restate-preflight/local-cluster'
 import { expect, it } from 'vitest'
 import { fixture, preflight } from '../../src/preflight.ts'
@@ -44,5 +44,9 @@ it.skipIf(lacksServer('1.5.3'))('can-i configure judges the version of an image'
   for (const tag of ['1.8', '1.8.1', 'latest']) expect(await askAbout(cluster, tag)).toMatch(/^exit 0: /)
   expect(await askAbout(cluster, '1.5')).toMatch(/^exit 5: .*image\.yaml:6: .* already runs 1\.8\.1/)
   await node.kill()
-  await expect(node.start({ version: '1.5.3' })).rejects.toThrow('forward incompatible with data directory')
+  await expect(node.start({ version: '1.5.3' })).rejects.toThrow('its process exited with 1')
+
+  // The server can exit before it has logged why. Without the data, the same start works.
+  await rm(node.dataDir ?? '', { recursive: true })
+  await expect(node.start({ version: '1.5.3' })).resolves.toBeUndefined()
 })
