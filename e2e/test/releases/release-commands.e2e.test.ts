@@ -30,10 +30,11 @@ describe.each([
   ['fc05c720', 13, '--fail-on medium --config own.yaml --from snapshot-failing.json'],
   ['b2f958f7', 13, '--fail-on low --from snapshot-edited.json'],
   ['330158f0', 15, '--fail-on low --from snapshot-waived.json'],
+  ['be87491d', 15, '--fail-on low --from snapshot-unreported.json'],
 ])('the command lines of %s', (commit, count, failing) => {
   const files = release(commit)
   // Under their own names, each run would find them. The lines of these releases rely on that.
-  if (!['b2f958f7', '330158f0'].includes(commit)) {
+  if (!['b2f958f7', '330158f0', 'be87491d'].includes(commit)) {
     renameSync(files.path('restate-preflight.config.yaml'), files.path('own.yaml'))
     if (existsSync(files.path('waivers.yaml')))
       renameSync(files.path('waivers.yaml'), files.path('accepted.yaml'))

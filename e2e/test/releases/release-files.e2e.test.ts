@@ -26,6 +26,7 @@ it.each([
   ['fc05c720', '33cac7c64fb758b6'],
   ['b2f958f7', '288a60a69d777f99'],
   ['330158f0', '90a0b1cad61de7c7'],
+  ['be87491d', 'b2a243b9e267ed96'],
 ])('the files of %s are unchanged', (commit, digest) => {
   const hash = createHash('sha256')
   for (const name of globSync(['**/*.*', '.config/*'], { cwd: fixture(`releases/${commit}`) }).toSorted())
@@ -38,7 +39,7 @@ describe('the table of results', () => {
     const codes = results.map(({ cluster, run, earlier }) => [cluster, run, earlier])
     const digest = createHash('sha256').update(JSON.stringify(codes)).digest('hex').slice(0, 16)
     expect(digest, 'Update it only for new lines or a new release').toMatchInlineSnapshot(
-      `"952e3e16b81ee515"`,
+      `"06da8470b24b9235"`,
     )
   })
 

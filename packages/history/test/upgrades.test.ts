@@ -48,14 +48,19 @@ it.each(readdirSync(releases).filter((name) => existsSync(frozen(name))))(
   },
 )
 
-it('hands the last good value in the history of 0.1.6 on to the next run', async () => {
+const readLatest = async (release: string) => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'preflight-upgrade-'))
   const file = join(folder.path, 'history.db')
-  writeFileSync(file, gunzipSync(readFileSync(frozen('b2f958f7'))))
+  writeFileSync(file, gunzipSync(readFileSync(frozen(release))))
   await using history = await openHistory(file, { now: () => Date.UTC(2100) })
   const [cluster] = await history.clusters()
   const latest = await history.latest(cluster?.id ?? -1)
   assert(latest !== null)
+  return latest
+}
+
+it('hands the last good value in the history of 0.1.6 on to the next run', async () => {
+  const latest = await readLatest('b2f958f7')
   const [edit] = valueOf(withEarlierSnapshot(latest, latest), facts.earlierSnapshot)?.edits ?? []
   expect(edit).toMatchObject({ key: 'partition_table', version: 2, good: { value: { version: 1 } } })
   // The border between the first two partitions, as in partition_table.v1.json.
@@ -63,17 +68,26 @@ it('hands the last good value in the history of 0.1.6 on to the next run', async
 })
 
 it('keeps the restore in the history of 0.1.7 for its day, with the lost deployment', async () => {
-  await using folder = await mkdtempDisposable(join(tmpdir(), 'preflight-upgrade-'))
-  const file = join(folder.path, 'history.db')
-  writeFileSync(file, gunzipSync(readFileSync(frozen('330158f0'))))
-  await using history = await openHistory(file, { now: () => Date.UTC(2100) })
-  const [cluster] = await history.clusters()
-  const latest = await history.latest(cluster?.id ?? -1)
-  assert(latest !== null)
+  const latest = await readLatest('330158f0')
   const listSetbacks = (hoursLater: number) => {
     const takenAt = instantOf(Date.parse(latest.takenAt) + hoursLater * 3_600_000)
     return valueOf(withEarlierSnapshot({ ...latest, takenAt }, latest), facts.earlierSnapshot)?.setbacks
   }
   expect(listSetbacks(23)).toMatchObject([{ deployments: [{ services: ['Mail'] }] }])
   expect(listSetbacks(25)).toEqual([])
+})
+
+it('names the lost deployment a year after 0.1.8 has noticed a restore without reporting it', async () => {
+  const latest = await readLatest('be87491d')
+  const beforeMail = gunzipSync(readFileSync(new URL('be87491d/snapshot-first.json.gz', releases)))
+  const deployments = valueOf(JSON.parse(beforeMail.toString()), facts.deployments)
+  assert(deployments !== undefined)
+  const takenAt = instantOf(Date.parse(latest.takenAt) + 365 * 86_400_000)
+  const audit = withFacts(
+    { ...latest, takenAt },
+    ofCluster(facts.deployments, collectedAt(deployments, takenAt)),
+  )
+  expect(valueOf(withEarlierSnapshot(audit, latest), facts.earlierSnapshot)?.setbacks).toMatchObject([
+    { deployments: [{ services: ['Mail'] }] },
+  ])
 })
