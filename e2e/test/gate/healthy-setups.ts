@@ -1,5 +1,5 @@
 /** The table of healthy set-ups. It has each pair of version, size, profile and way in, and not all their combinations. */
-import { availableVersions, defaultVersion } from '@restate-preflight/local-cluster'
+import { availableVersions, defaultVersion, type ServerVersion } from '@restate-preflight/local-cluster'
 import type { Layout } from './shop.ts'
 import { byAdminApi, byDotenv, byNode, throughNginx, type WayIn, withSlowCounts } from './ways-in.ts'
 
@@ -18,6 +18,7 @@ export type Row = readonly [command: string, way: keyof typeof ways, shows?: Reg
 
 interface Setup extends Layout {
   readonly title: string
+  readonly version: ServerVersion
   readonly rows: readonly Row[]
   /** The rows for the time after one of two regions was drained. */
   readonly drainedRows?: readonly Row[]

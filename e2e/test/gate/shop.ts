@@ -4,8 +4,8 @@ import {
   type Developer,
   developerAt,
   type LocalCluster,
+  type RunnableVersion,
   serveServices,
-  type ServerVersion,
   startCluster,
 } from '@restate-preflight/local-cluster'
 import { type Context, service } from '@restatedev/restate-sdk'
@@ -17,7 +17,7 @@ import { planRegions, replicationOverRegions } from './two-regions.ts'
 import type { WayIn } from './ways-in.ts'
 
 export interface Layout {
-  readonly version: ServerVersion
+  readonly version: RunnableVersion
   readonly nodes: number
   readonly partitions?: number
   readonly env?: Readonly<Record<string, string>>

@@ -14,7 +14,11 @@ import { fixture } from '../../src/preflight.ts'
 export type WayIn = (
   node: ReturnType<LocalCluster['node']>,
   running: AsyncDisposableStack,
-) => Promise<{ readonly flags?: readonly string[]; readonly cwd?: string }>
+) => Promise<{
+  readonly flags?: readonly string[]
+  readonly cwd?: string
+  readonly env?: Readonly<Record<string, string>>
+}>
 
 export const byNode: WayIn = async ({ address }) => ({ flags: ['-s', address] })
 

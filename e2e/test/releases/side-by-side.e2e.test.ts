@@ -1,11 +1,10 @@
 /**
  * Runs an earlier release and this build on the same real clusters, and compares their exit codes, JSON fields and metric samples.
- * EARLIER_PACKAGE is the path of the earlier package file. What is new is printed, and anything that is lost or changed fails.
+ * What is new is printed, and anything that is lost or changed fails.
  */
 import { mkdtemp, readFile } from 'node:fs/promises'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { defaultVersion, serveServices } from '@restate-preflight/local-cluster'
-import { skippedFor } from '@restate-preflight/local-cluster/harness'
 import { service, TerminalError } from '@restatedev/restate-sdk'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { eventually } from '../../src/eventually.ts'
@@ -13,11 +12,9 @@ import { fixture, status } from '../../src/preflight.ts'
 import { gate, limitRows, patientGossip, type Row, setups, ways } from '../gate/healthy-setups.ts'
 import { type BatchShop, type Shop, startShop, startWithBatch } from '../gate/shop.ts'
 import { findDifferences, type Observed } from './differences.ts'
-import { runIn } from './installation.ts'
+import { installEarlier, lacksEarlier } from './earlier-package.ts'
 
-const { EARLIER_PACKAGE: earlierPackage = '', INIT_CWD: cwd = '.' } = process.env
-const isSkipped = skippedFor(earlierPackage === '' ? 'EARLIER_PACKAGE names no package file' : undefined)
-const earlierProgram = fixture('earlier/node_modules/.bin/restate-preflight')
+let earlierProgram: string
 
 const observe = async (shop: Shop, [command, way]: Row, program?: string): Promise<Observed> => {
   const folder = await mkdtemp(fixture('outputs-'))
@@ -55,12 +52,11 @@ const expectPass = async (shop: Shop, row: Row): Promise<void> => {
 }
 
 // Skipped only without EARLIER_PACKAGE, which the output shows, and never with CI=true.
-describe.skipIf(isSkipped)('this build, next to an earlier release', () => {
+describe.skipIf(lacksEarlier())('this build, next to an earlier release', () => {
   const lasting = new AsyncDisposableStack()
   let batchShop: BatchShop
   beforeAll(async () => {
-    const prefix = ['--prefix', fixture('earlier')]
-    await runIn({ cwd: fixture('.') }, 'npm', 'install', ...prefix, resolve(cwd, earlierPackage))
+    earlierProgram = await installEarlier()
     batchShop = await startWithBatch(lasting)
   })
   afterAll(() => lasting.disposeAsync())

@@ -11,7 +11,7 @@ export type {
   StartOptions,
   DriverName,
 } from './types.ts'
-export { defaultVersion, serverVersions, type ServerVersion } from './versions.ts'
+export { defaultVersion, serverVersions, type RunnableVersion, type ServerVersion } from './versions.ts'
 export { createAuthority, type CertificateOptions } from './certificates.ts'
 export { findFreePorts } from './free-ports.ts'
 export { availableVersions, lacksServer, restateBinary, restatectlBinary, serverBinary } from './binaries.ts'
