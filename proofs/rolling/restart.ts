@@ -1,10 +1,11 @@
 /**
  * Proves that `plan rolling-restart --run` interrupts no caller: a service is called on keys of all partitions while five nodes restart.
  *
- * A call fails if it needs more than one retry, or has no answer after 10 s.
+ * A call fails if it needs more than one retry, or has no answer after 10 s. The plan runs with nodes that start again at once, and with nodes
+ * that stay down for 10 s, as while a package is installed.
  *
- * Afterwards, the nodes restart in the reverse order, one second apart, without waiting for each other. Many calls must then fail, or the proof
- * shows nothing. One run in which each restart waited until the process before it was back had no failed call among 819.
+ * Afterwards, the slow restarts are made in the reverse order, one second apart, without waiting for each other. Many calls must then fail, or the
+ * proof shows nothing. Quick restarts cannot show that: on a fast machine, a server is back within about a second, and few calls fail in any order.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import { type LocalCluster, serveRestarts, startCluster } from '@restate-preflight/local-cluster'
@@ -25,24 +26,26 @@ export const proveRestart = async (): Promise<boolean> => {
   await cluster.provision({ partitions })
   await registerService(cluster.node('n1'), service)
   await cluster.waitUntilServing()
-  await using restarts = await serveRestarts(cluster)
+  await using quickRestarts = await serveRestarts(cluster)
+  await using slowRestarts = await serveRestarts(cluster, { downMs: 10_000 })
 
   const plan = [cliPath, 'plan', 'rolling-restart', '-s', cluster.addresses.join(',')]
   const { stdout } = await execa(process.execPath, [...plan, '-o', 'json'], { timeout: 60_000 })
   const { nodes: order } = JSON.parse(stdout) as { readonly nodes: readonly { readonly name: string }[] }
 
-  const planned = await observe(cluster, async () => {
-    await execa(process.execPath, [...plan, '--run', restarts.command], {
-      stdio: 'inherit',
-      timeout: 15 * 60_000,
+  const planned: Outcome[] = []
+  for (const [kind, { command }] of Object.entries({ quick: quickRestarts, slow: slowRestarts })) {
+    const outcome = await observe(cluster, async () => {
+      await execa(process.execPath, [...plan, '--run', command], { stdio: 'inherit', timeout: 15 * 60_000 })
     })
-  })
-  say('planned', planned)
-  await cluster.waitUntilServing({ timeoutMs: 120_000 })
+    say(`planned, ${kind}`, outcome)
+    planned.push(outcome)
+    await cluster.waitUntilServing({ timeoutMs: 120_000 })
+  }
   const careless = await observe(cluster, async () => {
     const restarting: Promise<unknown>[] = []
     for (const { name } of order.toReversed()) {
-      restarting.push(execa('sh', ['-c', restarts.command.replace('{name}', name)], { timeout: 60_000 }))
+      restarting.push(execa('sh', ['-c', slowRestarts.command.replace('{name}', name)], { timeout: 60_000 }))
       await delay(hurryMs)
     }
     await Promise.all(restarting)
@@ -50,9 +53,9 @@ export const proveRestart = async (): Promise<boolean> => {
   say('without waiting', careless)
   /** Fewer failures could be chance. */
   const leastFailed = 10
-  return (
-    planned.failed.length === 0 && planned.withoutMetadataMs < 5_000 && careless.failed.length >= leastFailed
-  )
+  const isHarmless = ({ failed, withoutMetadataMs }: Outcome): boolean =>
+    failed.length === 0 && withoutMetadataMs < 5_000
+  return planned.every(isHarmless) && careless.failed.length >= leastFailed
 }
 
 const partitions = 8

@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { setTimeout as delay } from 'node:timers/promises'
 import type { LocalCluster, StartOptions } from './types.ts'
 
 /** Restarts nodes on request, as a service manager does. */
@@ -9,15 +10,21 @@ export interface RestartService extends AsyncDisposable {
   readonly command: string
 }
 
+interface RestartOptions extends Pick<StartOptions, 'version'> {
+  /** How long a node stays down between its stop and its start. Default 0. */
+  readonly downMs?: number
+}
+
 /** Serves `POST /<name>` on 127.0.0.1. The answer comes after the node has restarted. With another version, this is an upgrade. */
 export const serveRestarts = async (
   cluster: LocalCluster,
-  options?: Pick<StartOptions, 'version'>,
+  { downMs = 0, ...options }: RestartOptions = {},
 ): Promise<RestartService> => {
   const server = createServer((request, response) => {
     const node = cluster.node(request.url?.slice(1) ?? '')
     node
       .stopGracefully()
+      .then(() => delay(downMs))
       .then(() => node.start(options))
       .then(
         () => response.end(),
