@@ -99,15 +99,15 @@ export class RunningCluster implements LocalCluster {
     if (failed(result)) throw commandFailed('metadata patch', result)
   }
 
-  getMetadata(key: string): Promise<StoredValue | undefined> {
+  async getMetadata(key: string): Promise<StoredValue | undefined> {
     return getMetadata(this.#contacts(undefined)[0] ?? '', key)
   }
 
-  deleteMetadata(key: string): Promise<void> {
+  async deleteMetadata(key: string): Promise<void> {
     return deleteMetadata(this.#contacts(undefined)[0] ?? '', key)
   }
 
-  putMetadata(key: string, value: StoredValue): Promise<void> {
+  async putMetadata(key: string, value: StoredValue): Promise<void> {
     return putMetadata(this.#contacts(undefined)[0] ?? '', key, value)
   }
 
