@@ -123,8 +123,9 @@ const provoke = async (
     const report = await look()
     for (const [name, sinceMs] of brokenAt) {
       const finding = findingIn(report, name)
-      if (sightings.has(name) || finding === undefined || (followed.has(name) && isWithheld(finding)))
-        continue
+      if (sightings.has(name) || finding === undefined) continue
+      if (followed.has(name) && isWithheld(finding)) continue
+      if (followed.has(name) && waitsForCaches(finding) && !brokenAt.has(refusedValue)) continue
       const seconds = Math.round((Date.now() - sinceMs) / 1_000)
       sightings.set(name, { state: report.cluster.lifecycle.state, seconds, finding })
     }
@@ -155,6 +156,12 @@ const findingIn = (report: Report, name: string): Finding | undefined =>
 
 const isWithheld = (finding: Finding | undefined): boolean =>
   finding?.actions.some(({ text }) => /^Change nothing for this yet|^Bring .* back first/.test(text)) === true
+
+const refusedValue = 'consistency/cache-matches-store value-refused'
+
+/** If a node dies after it has written metadata, all caches lag for seconds. A single read cannot tell that from damage, and withholds steps. */
+const waitsForCaches = ({ actions }: Finding): boolean =>
+  actions.some(({ text }) => text.includes('Solve the finding of consistency/cache-matches-store first'))
 
 /** Some findings appear only after five minutes. */
 const patience = { timeoutMs: 330_000, everyMs: 2_500 }
