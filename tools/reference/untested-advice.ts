@@ -139,7 +139,6 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
       'consistency/removed-nodes-unused is-leader',
       'consistency/replicas-run replica-outside',
       'consistency/replicas-settled moving',
-      'consistency/replication-as-configured logs-differ',
       'consistency/sequencers-run sequencer-down',
       'health/admin-ready no-fresh-view',
       'health/partition-led leader-silent',

@@ -18,6 +18,8 @@ it('the advice about the replication and the settings of nodes solves its findin
         fault: 'Only one copy of logs and partitions is configured',
         finds: ['health/survives-node-loss partitions'],
         provoke: () => ctl('config', 'set', '--replication', '1'),
+        // A leader that has just restarted may leave a segment with one copy, for which the finding has another step.
+        repeat: true,
       },
       {
         fault: 'The replication was changed in the settings of a provisioned cluster',
@@ -46,6 +48,36 @@ it('the advice about the replication and the settings of nodes solves its findin
         finds: ['provisioning/auto-provision-limited several'],
         // Both have been restarted for the other faults.
         byHand: {},
+      },
+    ],
+  })
+})
+
+it('the advice gives logs the configured replication if Restate does not', async () => {
+  await using cluster = await startCluster({
+    driver: 'processes',
+    env: { RESTATE_DEFAULT_REPLICATION: '2', RESTATE_BIFROST__DISABLE_AUTO_IMPROVEMENT: 'true' },
+  })
+  await cluster.provision({ partitions: 4 })
+  await cluster.waitUntilServing()
+  const { ctl } = operatorOf(() => cluster)
+  await solve(cluster, {
+    counters: 'before-fault',
+    faults: [
+      {
+        fault: 'Two logs keep a segment with one copy, although two are configured',
+        finds: ['health/survives-node-loss partitions'],
+        provoke: () => ctl('logs', 'reconfigure', '--log-id', '1', '--log-id', '3', '--replication', '1'),
+      },
+    ],
+  })
+  await solve(cluster, {
+    counters: 'before-fault',
+    faults: [
+      {
+        fault: 'The logs keep their segments after the replication was raised',
+        finds: ['consistency/replication-as-configured logs-differ'],
+        provoke: () => ctl('config', 'set', '--log-replication', '3'),
       },
     ],
   })

@@ -1,6 +1,6 @@
 import { facts, type Loss } from '@restate-preflight/core'
 import { remediesFor } from '@restate-preflight/core/helpers'
-import type { RegisteredNode } from '@restate-preflight/core/model'
+import type { Loglet, RegisteredNode } from '@restate-preflight/core/model'
 import { expect, it } from 'vitest'
 import { clusterBuilder, type ClusterBuilder, withLocalLogs } from '../src/index.ts'
 import {
@@ -30,10 +30,22 @@ it('adds as many metadata servers as are missing for three members', () => {
 })
 
 const narrow = (builder: ClusterBuilder) => setChain(builder, 0, storedOn(1, 2))
+const withCopies = (node: number) =>
+  setChain(three(), 0, { ...storedOn(1, 2, 3), replication: { node } } as Loglet)
 const admit = (node: string) => `restatectl nodes set-storage-state --node ${node} --storage-state read-write`
 
 it.each<[string, ClusterBuilder, readonly string[]]>([
   ['its segment lacks a log server', narrow(three()), ['restatectl logs reconfigure --log-id 0']],
+  [
+    'its segment has one copy instead of two',
+    withCopies(1),
+    ["restatectl logs reconfigure --log-id 0 --replication '{node: 2}'"],
+  ],
+  [
+    'its segment has three copies instead of two',
+    withCopies(3),
+    ["restatectl logs reconfigure --log-id 0 --replication '{node: 2}'"],
+  ],
   [
     'its next segment would need N1 too',
     changeNodes(narrow(three()), { 2: { storageState: 'read-only' } }),

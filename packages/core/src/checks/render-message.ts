@@ -1,6 +1,7 @@
 import { secondOf } from '../model/instant.ts'
 import { commandOf, draftOf, toAction, type Action, type ActionDraft } from '../steps/action.ts'
 import { type Command, isLiteral } from '../steps/command.ts'
+import { formatRange } from '../steps/format-range.ts'
 import { compareText } from '../words/compare-text.ts'
 import {
   placeholder,
@@ -162,7 +163,7 @@ const fillText = (text: string, valuesOf: Values, nameOf: NameOf): string =>
 const wordsFor = (name: string, values: readonly string[], flag: string | undefined): readonly string[] => {
   const isShort = values.length > 0 && values.length <= maxValues
   const parts = isShort && flag === undefined ? values : partsOf(values)
-  if (parts.length > 1 && flag === '--log-id') return [rangeOver(values)]
+  if (parts.length > 1 && flag === '--log-id') return [formatRange(values)]
   return parts.length === 1 || (parts.length > 0 && flag === undefined) ? parts : [choiceOf(name)]
 }
 
@@ -200,12 +201,6 @@ const quote = String.raw`'\''`
 /** Values can come from the cluster, and must not start another command when someone copies this one. */
 const harmless = (value: string): string =>
   /[;&|$`\n<>]/.test(value.replaceAll(/<[A-Z0-9-]+>/g, '')) ? shellWord(value) : value
-
-/** `restatectl` accepts a single range of logs. What it does to the logs in between is harmless. */
-const rangeOver = (values: readonly string[]): string => {
-  const numbers = values.map(Number)
-  return `${Math.min(...numbers)}-${Math.max(...numbers)}`
-}
 
 const choiceOf = (name: string): string => `<${name.toUpperCase()}>`
 

@@ -8,6 +8,7 @@ import { agree, list } from '../words/words.ts'
 import { admitLogServers, admitWorkers, isLeaving } from './kept-out.ts'
 import { segmentAfter } from './next-segment.ts'
 import type { ClusterParts } from './parts-of.ts'
+import { reconfigureLogs } from './reconfigure-logs.ts'
 import { areCopied, destinationOf } from './snapshots.ts'
 import type { Loss } from './without.ts'
 
@@ -83,8 +84,8 @@ const shareSnapshots = (parts: ClusterParts): readonly Action[] => {
 }
 
 /**
- * An idle log can keep a segment that needs all of its log servers, although more have joined since. Null unless each of these logs has such
- * a segment, and its next one could do without any node.
+ * A log can keep a segment with too few log servers, or with an earlier replication, although Restate usually replaces it within seconds.
+ * Null unless each of these logs has such a segment, and its next one could do without any node.
  */
 const widenSegments = (
   { logs, configuration }: ClusterParts,
@@ -94,20 +95,15 @@ const widenSegments = (
     const log = logWithId(logs, id)
     const [loglet, next] = [log?.chain.at(-1)?.loglet, log && segmentAfter(log, logs, configuration)]
     if (loglet?.kind !== 'replicated' || next == null || !next.replaces(loglet)) return false
-    return (
-      loglet.nodeset.length >= 2 &&
-      loglet.nodeset.length === copiesIn(loglet.replication) &&
-      loglet.nodeset.every((node) => next.quorumOf({ has: (other) => other !== node }).reached)
-    )
+    return loglet.nodeset.every((node) => next.quorumOf({ has: (other) => other !== node }).reached)
   }
   const { defaultProvider: provider } = logs
-  const [first] = ids
-  if (first === undefined || provider.kind !== 'replicated' || copiesIn(provider.replication) < 2) return null
+  if (ids.length === 0 || provider.kind !== 'replicated' || copiesIn(provider.replication) < 2) return null
   if (!ids.every(canWiden)) return null
   return [
     toAction({
-      text: `Start a new segment with more log servers for ${agree(ids.length, 'log', 'each of the logs')} ${list(ids)}:`,
-      command: restatectl('logs', 'reconfigure', '--log-id', ids.length === 1 ? first : '<LOG>'),
+      text: `Give ${agree(ids.length, 'log', 'each of the logs')} ${list(ids)} a new segment, which has a spare log server:`,
+      command: reconfigureLogs(logs, ids),
     }),
   ]
 }

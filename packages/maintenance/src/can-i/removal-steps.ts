@@ -11,15 +11,12 @@ import {
   destinationOf,
   findDownNodes,
   findHoldings,
+  formatRange,
   keepSafeSteps,
   listNodes,
+  reconfigureLogs,
 } from '@restate-preflight/core/host'
-import {
-  formatReplication,
-  freezeReason,
-  type RegisteredNode,
-  type Segment,
-} from '@restate-preflight/core/model'
+import { freezeReason, type RegisteredNode, type Segment } from '@restate-preflight/core/model'
 import { hasRecords } from './remains.ts'
 import type { Modelled } from '../question/situation.ts'
 
@@ -133,13 +130,7 @@ export const listStepsToHandOver = (situation: Modelled): readonly ActionDraft[]
   if (written.length > 0)
     steps.push({
       text: `Create new log segments, because some logs otherwise keep their log servers${warnOfUnknownTail(situation)}:`,
-      command: restatectl(
-        'logs',
-        'reconfigure',
-        '--log-id',
-        formatRange(written),
-        ...listReplicationFlags(parts),
-      ),
+      command: reconfigureLogs(parts.logs, written),
     })
   if (voting.length > 0)
     steps.push({
@@ -178,21 +169,4 @@ const mayHideSnapshots = (parts: ClusterParts): boolean => {
   return replicas.some(({ effectiveMode, archivedLsn }) => effectiveMode === 'leader' && archivedLsn === null)
 }
 
-/** By default, a new segment has the replication of the one before it, which the remaining nodes may be too few for. */
-const listReplicationFlags = ({ logs: { logs, defaultProvider } }: ClusterParts): readonly string[] => {
-  if (defaultProvider.kind !== 'replicated') return []
-  const configured = formatReplication(defaultProvider.replication)
-  const tails = logs.map(({ chain }) => chain.at(-1)?.loglet)
-  const differs = tails.some(
-    (tail) => tail?.kind === 'replicated' && formatReplication(tail.replication) !== configured,
-  )
-  return differs ? ['--replication', configured] : []
-}
-
 const joinIds = (nodes: readonly RegisteredNode[]): string => nodes.map(({ id }) => nodeKey(id)).join(',')
-
-/** `0-3`. restatectl accepts an ID or a range, not a list. */
-const formatRange = (ids: readonly string[]): string => {
-  const sorted = ids.map(Number).toSorted((a, b) => a - b)
-  return [...new Set([sorted.at(0), sorted.at(-1)])].join('-')
-}

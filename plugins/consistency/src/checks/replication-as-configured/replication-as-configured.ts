@@ -21,6 +21,10 @@ export const replicationAsConfigured = defineCheck({
           text: 'If this lasts, check that enough log servers are alive and have the storage state `read-write`:',
           command: restatectl('nodes', 'list', '--extra'),
         },
+        {
+          text: 'If they are, start new segments with the configured replication:',
+          command: restatectl('logs', 'reconfigure', '--log-id', '{ids}', '--replication', '{wanted}'),
+        },
       ],
     },
     'partitions-differ': {
