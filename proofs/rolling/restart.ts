@@ -18,6 +18,7 @@ import {
   serveCounter,
 } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
+import { type MetadataGaps, watchMetadata } from './metadata-gaps.ts'
 
 /** Whether no call failed, and the metadata store kept its quorum. */
 export const proveRestart = async (): Promise<boolean> => {
@@ -53,8 +54,8 @@ export const proveRestart = async (): Promise<boolean> => {
   say('without waiting', careless)
   /** Fewer failures could be chance. */
   const leastFailed = 10
-  const isHarmless = ({ failed, withoutMetadataMs }: Outcome): boolean =>
-    failed.length === 0 && withoutMetadataMs < 5_000
+  const isHarmless = ({ failed, metadata }: Outcome): boolean =>
+    failed.length === 0 && metadata.throughFirstNode.ms < 5_000
   return planned.every(isHarmless) && careless.failed.length >= leastFailed
 }
 
@@ -67,8 +68,7 @@ interface Outcome {
   /** How many of them had no answer in time. */
   readonly late: number
   readonly longestMs: number
-  /** The longest time without a linearizable read of the metadata store, which needs its quorum. */
-  readonly withoutMetadataMs: number
+  readonly metadata: MetadataGaps
 }
 
 /** After the last restart, calls may still wait for a leader. */
@@ -84,7 +84,7 @@ const hurryMs = 1_000
 const observe = async (cluster: LocalCluster, restart: () => Promise<void>): Promise<Outcome> => {
   const callers = callAll(cluster.nodes, partitions, pace)
   const ending = new AbortController()
-  const reading = longestGap(cluster, ending.signal)
+  const reading = watchMetadata(cluster, ending.signal)
   await restart()
   const endedMs = performance.now()
   await delay(restMs)
@@ -102,7 +102,7 @@ const observe = async (cluster: LocalCluster, restart: () => Promise<void>): Pro
       ),
     late: calls.filter(isLate).length,
     longestMs: Math.max(0, ...calls.map(durationOf)),
-    withoutMetadataMs: await reading,
+    metadata: await reading,
   }
 }
 
@@ -116,27 +116,14 @@ const isLate = (call: Timed): boolean => durationOf(call) > timeoutMs
 const refusals = (attempts: readonly { readonly node: string; readonly broke?: string }[]): number =>
   new Set(attempts.flatMap(({ node, broke }) => (broke === undefined ? [] : [node]))).size
 
-const longestGap = async (cluster: LocalCluster, signal: AbortSignal): Promise<number> => {
-  let [lastMs, longestMs] = [performance.now(), 0]
-  while (!signal.aborted) {
-    const wasRead = await cluster.getMetadata('nodes_config').then(
-      () => true,
-      () => false,
-    )
-    const nowMs = performance.now()
-    longestMs = Math.max(longestMs, nowMs - lastMs)
-    if (wasRead) lastMs = nowMs
-    await delay(100)
-  }
-  return longestMs
-}
-
 const secondsOf = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`
 
-const say = (what: string, { calls, failed, late, longestMs, withoutMetadataMs }: Outcome): void =>
+const say = (what: string, { calls, failed, late, longestMs, metadata }: Outcome): void =>
   console.log(
     [
-      `${what}: ${calls} calls, ${failed.length} failed (${late} had no answer after ${secondsOf(timeoutMs)}, the others needed more than one retry), the longest took ${secondsOf(longestMs)}; at most ${secondsOf(withoutMetadataMs)} without the metadata store`,
+      `${what}: ${calls} calls, ${failed.length} failed (${late} had no answer after ${secondsOf(timeoutMs)}, the others needed more than one retry), the longest took ${secondsOf(longestMs)}`,
       ...failed.slice(0, 10).map((attempts) => `  ${attempts}`),
+      `no read of the metadata store for at most ${secondsOf(metadata.throughFirstNode.ms)} through the first node, and ${secondsOf(metadata.throughAnyNode.ms)} through any`,
+      ...metadata.throughFirstNode.errors.slice(0, 10).map((error) => `  ${error}`),
     ].join('\n'),
   )
