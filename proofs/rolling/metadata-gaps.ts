@@ -8,41 +8,36 @@ export interface Gap {
   readonly errors: readonly string[]
 }
 
-/** If only the first is long, that node did not pass reads on, and the store had its quorum. */
-export interface MetadataGaps {
-  readonly throughFirstNode: Gap
-  readonly throughAnyNode: Gap
-}
-
-/** Reads the metadata store through the nodes that run, until the signal. */
-export const watchMetadata = async (cluster: LocalCluster, signal: AbortSignal): Promise<MetadataGaps> => {
-  const readThroughAny = (): Promise<unknown> => {
-    const running = cluster.nodes.filter((node) => node.running)
-    return Promise.any(running.map(({ address }) => getMetadata(address, 'nodes_config')))
-  }
-  const [throughFirstNode, throughAnyNode] = await Promise.all([
-    findLongestGap(() => cluster.getMetadata('nodes_config'), signal),
-    findLongestGap(readThroughAny, signal),
-  ])
-  return { throughFirstNode, throughAnyNode }
-}
-
-const findLongestGap = async (read: () => Promise<unknown>, signal: AbortSignal): Promise<Gap> => {
+/**
+ * Reads the metadata store through all nodes, until the signal. A single node says nothing about the quorum: when it stops, it closes its port,
+ * and then waits for its open connections, for 5 s if a call is open and for up to 15 s. Source: `ConnectionReactor::run_reactor`.
+ */
+export const watchMetadata = async (cluster: LocalCluster, signal: AbortSignal): Promise<Gap> => {
   const errors = new Set<string>()
   let longest: Gap = { ms: 0, errors: [] }
   let lastMs = performance.now()
   while (!signal.aborted) {
-    const failure = await read().then(() => null, describeFailure)
+    const failures = await readThroughAny(cluster)
     const nowMs = performance.now()
-    if (failure !== null) errors.add(failure)
+    for (const failure of failures) errors.add(failure)
     if (nowMs - lastMs > longest.ms) longest = { ms: nowMs - lastMs, errors: [...errors] }
-    if (failure === null) {
+    if (failures.length === 0) {
       lastMs = nowMs
       errors.clear()
     }
     await delay(100)
   }
   return longest
+}
+
+/** Returns the errors of all nodes, or nothing if one of them answers. */
+const readThroughAny = async ({ nodes }: LocalCluster): Promise<readonly string[]> => {
+  const running = nodes.filter((node) => node.running)
+  if (running.length === 0) return ['no node runs']
+  return Promise.any(running.map(({ address }) => getMetadata(address, 'nodes_config'))).then(
+    () => [],
+    ({ errors }: AggregateError) => errors.map(describeFailure),
+  )
 }
 
 const describeFailure = (error: unknown): string =>

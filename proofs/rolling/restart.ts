@@ -4,8 +4,9 @@
  * A call fails if it needs more than one retry, or has no answer after 10 s. The plan runs with nodes that start again at once, and with nodes
  * that stay down for 10 s, as while a package is installed.
  *
- * Afterwards, the slow restarts are made in the reverse order, one second apart, without waiting for each other. Many calls must then fail, or the
- * proof shows nothing. Quick restarts cannot show that: on a fast machine, a server is back within about a second, and few calls fail in any order.
+ * Afterwards, the slow restarts are made in the reverse order, one second apart, without waiting for each other. Many calls must then fail, and the
+ * metadata store must lose its quorum, or the proof shows nothing.
+ * Quick restarts cannot show that: on a fast machine, a server is back within about a second, and few calls fail in any order.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import { type LocalCluster, serveRestarts, startCluster } from '@restate-preflight/local-cluster'
@@ -18,7 +19,7 @@ import {
   serveCounter,
 } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
-import { type MetadataGaps, watchMetadata } from './metadata-gaps.ts'
+import { type Gap, watchMetadata } from './metadata-gaps.ts'
 
 /** Whether no call failed, and the metadata store kept its quorum. */
 export const proveRestart = async (): Promise<boolean> => {
@@ -54,9 +55,9 @@ export const proveRestart = async (): Promise<boolean> => {
   say('without waiting', careless)
   /** Fewer failures could be chance. */
   const leastFailed = 10
-  const isHarmless = ({ failed, metadata }: Outcome): boolean =>
-    failed.length === 0 && metadata.throughFirstNode.ms < 5_000
-  return planned.every(isHarmless) && careless.failed.length >= leastFailed
+  const keptQuorum = ({ metadata }: Outcome): boolean => metadata.ms < 5_000
+  const isHarmless = (outcome: Outcome): boolean => outcome.failed.length === 0 && keptQuorum(outcome)
+  return planned.every(isHarmless) && careless.failed.length >= leastFailed && !keptQuorum(careless)
 }
 
 const partitions = 8
@@ -68,7 +69,7 @@ interface Outcome {
   /** How many of them had no answer in time. */
   readonly late: number
   readonly longestMs: number
-  readonly metadata: MetadataGaps
+  readonly metadata: Gap
 }
 
 /** After the last restart, calls may still wait for a leader. */
@@ -123,7 +124,7 @@ const say = (what: string, { calls, failed, late, longestMs, metadata }: Outcome
     [
       `${what}: ${calls} calls, ${failed.length} failed (${late} had no answer after ${secondsOf(timeoutMs)}, the others needed more than one retry), the longest took ${secondsOf(longestMs)}`,
       ...failed.slice(0, 10).map((attempts) => `  ${attempts}`),
-      `no read of the metadata store for at most ${secondsOf(metadata.throughFirstNode.ms)} through the first node, and ${secondsOf(metadata.throughAnyNode.ms)} through any`,
-      ...metadata.throughFirstNode.errors.slice(0, 10).map((error) => `  ${error}`),
+      `no read of the metadata store for at most ${secondsOf(metadata.ms)}`,
+      ...metadata.errors.slice(0, 10).map((error) => `  ${error}`),
     ].join('\n'),
   )
