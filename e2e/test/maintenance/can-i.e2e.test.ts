@@ -12,12 +12,15 @@ import {
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { followAdvice } from '../../src/advice.ts'
 import { eventually } from '../../src/eventually.ts'
-import { check, fixture, preflight } from '../../src/preflight.ts'
+import { operatorOf } from '../../src/operator.ts'
+import { check, fixture, preflight, type Report } from '../../src/preflight.ts'
 import { stopAfterFailure } from '../../src/stop-after-failure.ts'
 
 interface Answer {
   readonly answer: string
   readonly exitCode: number
+  readonly nodes: readonly { readonly name: string }[]
+  readonly nextSteps: Report['findings'][number]['actions']
 }
 
 const ask = async (cluster: LocalCluster, ...args: readonly string[]): Promise<Answer> => {
@@ -160,4 +163,28 @@ it('restarts the only node of a cluster if the pause is accepted, and everything
   })
   expect(cluster.node('n1').pid).not.toBe(pid)
   await cluster.waitUntilServing({ settled: false })
+})
+
+it('keeps a log server that a narrow segment needs, until its advice is followed', async () => {
+  // Restate usually widens such a segment within seconds, but was also seen to leave it for minutes.
+  const env = { RESTATE_BIFROST__DISABLE_AUTO_IMPROVEMENT: 'true' }
+  await using cluster = await startCluster({ driver: 'processes', nodes: 3, env })
+  await cluster.provision({ partitions: 4 })
+  await cluster.waitUntilServing()
+  await using counter = await counterIn(cluster)
+  const { ctl } = operatorOf(() => cluster)
+  const { stdout: logs } = await cluster.restatectl(['logs', 'list'])
+  const sequencer = /^ *1 .* (N\d):\d/m.exec(logs)?.[1] ?? expect.unreachable(logs)
+  const [needed = '', spare = ''] = ['N1', 'N2', 'N3'].filter((id) => id !== sequencer)
+  await ctl('nodes', 'set-storage-state', '--node', spare, '--storage-state', 'read-only')
+  await ctl('logs', 'reconfigure', '--log-id', '1')
+  await ctl('nodes', 'set-storage-state', '--node', spare, '--storage-state', 'read-write')
+
+  const refusal = await ask(cluster, 'stop', needed, '--wait', '15s')
+  expect(refusal).toMatchObject({ answer: 'no', blockers: [{ subsystem: 'logs', count: 1 }] })
+  await followAdvice({ actions: refusal.nextSteps })
+  const permission = await ask(cluster, 'stop', needed, '--wait', '2m')
+  expect(permission.answer).toBe('yes')
+  await cluster.node(permission.nodes[0]?.name ?? '').stopGracefully()
+  await counter.callAll(cluster.nodes.find(({ running }) => running) ?? expect.unreachable(), 60_000)
 })

@@ -117,7 +117,8 @@ describe('a log', () => {
 
   it.each([
     ['the sequencer', 1, 'no'],
-    ['another log server', 2, 'yes'],
+    ['another log server', 2, 'no'],
+    ['a log server outside of it', 3, 'yes'],
   ])('needs all of a segment that is about to be replaced if %s stops', (_, stopped, answer) => {
     const growing = clusterBuilder({ partitions: 1 }).change(facts.logs, (logs) => ({
       ...logs,

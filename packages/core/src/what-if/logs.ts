@@ -117,7 +117,8 @@ const writable = (
   next: NextSegment | null,
 ): Component => {
   const quorumOf = (ready: NodeSet) => writeQuorum({ nodesConfiguration, nodeset, replication, ready })
-  const isReplaced = next?.replaces({ nodeset, replication }) ?? false
+  // A step waits for the better segment, because Restate does not always start it.
+  const isReplaced = !isBeforeStep && next?.replaces({ nodeset, replication }) === true
   const registered = nodesConfiguration.nodes.find(({ id }) => id === sequencer.id)
   const hasRestarted = registered?.currentGeneration.generation !== sequencer.generation
   const hasSequencer = (up: NodeSet) => !hasRestarted && up.has(sequencer.id)
@@ -131,7 +132,7 @@ const writable = (
     fails: (up) => {
       const own = quorumOf(up)
       // Without its sequencer, the end of a log can only be found with a quorum of its last segment. Source: `find_tail.rs`.
-      if (!own.reached && !(isReplaced && (hasSequencer(up) || !isBeforeStep))) return tooFew(own)
+      if (!own.reached && !isReplaced) return tooFew(own)
       if (own.reached && hasSequencer(up)) return null
       const following = next?.quorumOf(up)
       return following?.reached === true ? null : tooFew(following ?? own)

@@ -16,7 +16,7 @@ export interface NextSegment {
   /** Whether records can be written to it if these nodes run. Restate always selects the log server on the node of the `sequencer`. */
   quorumOf(up: NodeSet, sequencer?: number): QuorumState
   /**
-   * Whether Restate starts it within about 5 s even if the leader stays, because it prefers other log servers. Source:
+   * Whether Restate usually starts it within 5 s even if the leader stays, because it prefers other log servers. Source:
    * `ReplicatedLogletProvider::may_improve_params`.
    */
   replaces(last: Pick<Extract<Loglet, { kind: 'replicated' }>, 'nodeset' | 'replication'>): boolean
