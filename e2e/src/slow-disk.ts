@@ -22,16 +22,26 @@ export const slowDisk = ({ pid }: LocalNode, ms: number): Promise<RunningProgram
     `inject=fsync,fdatasync:delay_enter=${ms}ms`,
   ])
 
-/** Delays each fsync by 2.9 s for 10 s of every 30, until the result is disposed. */
-export const stallingDisk = (node: LocalNode): AsyncDisposable => {
+const stallMs = 2_900
+
+/**
+ * Delays each fsync by 2.9 s for 10 s of every 30, until the result is disposed.
+ * Restate times only a third of its writes, so the first stall lasts until it has timed one.
+ */
+export const stallingDisk = async (node: LocalNode): Promise<AsyncDisposable> => {
   const stopping = new AbortController()
   const pause = (ms: number) => delay(ms, undefined, { signal: stopping.signal }).catch(() => undefined)
-  const stall = async () => {
-    await using _ = await slowDisk(node, 2_900)
-    await pause(10_000)
+  const stallUntil = async (isOver: () => Promise<unknown>): Promise<void> => {
+    await using _ = await slowDisk(node, stallMs)
+    await isOver()
   }
+  await stallUntil(() => untilWritesTake(node, stallMs, 1))
   const ended = (async () => {
-    while (!stopping.signal.aborted) await stall().then(() => pause(20_000))
+    await pause(20_000)
+    while (!stopping.signal.aborted) {
+      await stallUntil(() => pause(10_000))
+      await pause(20_000)
+    }
   })()
   return {
     [Symbol.asyncDispose]: () => {
