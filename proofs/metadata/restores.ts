@@ -54,6 +54,8 @@ export const tryRestore = async (folder: string, name: string, restore: Restore)
   await stage.mustCall()
   // More than the start of the restored cluster adds.
   await raiseLogs(stage, (await logsVersion(stage)) + 10)
+  // While a partition has no leader, an audit does not read the deployments.
+  await cluster.waitUntilServing()
   await operator.audit(stage, 'before', { flags: ['--confirm', 'off'] })
   const { report, mistakes } = copy
     ? await auditCopy({ original: stage, copy }, operator, image, restore)
