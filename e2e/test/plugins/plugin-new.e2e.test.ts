@@ -165,7 +165,7 @@ describe("a team's plugin", () => {
     const guide = await readFile(join(root, 'docs/how-to/start-a-plugin.md'), 'utf8')
     for (const [, name = '', yaml = ''] of guide.matchAll(/```yaml\n# (\S+)\n(\$import.*?)```/gs)) {
       const freeze = `  storage/freeze: { options: { frozen: ${frozen} } }\n`
-      await writeFile(join(project, name), yaml.replace(/http:[^\]]+/, address) + freeze)
+      await writeFile(join(project, name), yaml.replaceAll(/http:[^\]]+/g, address) + freeze)
     }
   }
 
@@ -291,7 +291,7 @@ describe("a team's plugin", () => {
       const after = await gate([])
       expect(after).toEqual(deployed)
       expect(after.text).toMatch(/✓ storage +A +5 passed/)
-      expect(await gate([], '--config', 'staging.yaml')).toEqual(deployed)
+      expect(await gate([], '--cluster', 'staging')).toEqual(deployed)
     },
   )
 })

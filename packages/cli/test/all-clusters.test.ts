@@ -24,6 +24,15 @@ const settingsIn =
   (cluster?: string): Settings =>
     resolveSettings({ flags: { cluster }, env: {}, config })
 
+const prepareEach = (loaded: LoadedConfig, clusters: readonly Settings[]) =>
+  Promise.all(
+    clusters.map(async (settings) => ({
+      settings,
+      prepared: await prepare(loaded, settings),
+      waivers: undefined,
+    })),
+  )
+
 const tool = { name: 'restate-preflight', version: '0.0.0' }
 
 describe('all clusters of a configuration', () => {
@@ -51,8 +60,7 @@ describe('all clusters of a configuration', () => {
     const loaded = await configured()
     const settingsOf = settingsIn(loaded)
     const { exitCode, reports } = await checkAll({
-      ...(await prepare(loaded, settingsOf())),
-      clusters: configuredClusters(loaded).map(settingsOf),
+      clusters: await prepareEach(loaded, configuredClusters(loaded).map(settingsOf)),
       ...{ waivers: undefined, tool, signal, progress },
     })
     expect(exitCode).toBe(1)
@@ -78,8 +86,7 @@ describe('all clusters of a configuration', () => {
       history: folder.file('history.db'),
     })
     await checkAll({
-      ...(await prepare(loaded, settingsOf())),
-      clusters: ['healthy', 'degraded'].map(settingsOf),
+      clusters: await prepareEach(loaded, ['healthy', 'degraded'].map(settingsOf)),
       ...{ waivers: undefined, tool, signal, progress },
       openRecorder: (settings) => openRecorder(settings, { isTerminal: false, width: 100, color: false }),
     })
@@ -90,10 +97,7 @@ describe('all clusters of a configuration', () => {
   it('show their states, worst first, each time they are read', async () => {
     const loaded = await configured()
     const clusters = configuredClusters(loaded).map(settingsIn(loaded))
-    const prepared = await prepare(loaded, settingsIn(loaded)())
-    await using all = await openAll(clusters, {
-      prepared,
-      waivers: undefined,
+    await using all = await openAll(await prepareEach(loaded, clusters), {
       tool,
       withStore: false,
       signal,

@@ -28,7 +28,6 @@ describe('an earlier command line', () => {
     ['checks show health/node-alive', 'explain health/node-alive', 'Use: explain'],
     ['waiver expire disk', 'waiver remove disk', 'Use: waiver remove'],
     ['waiver add --expires=2027-01-01T00:00:00Z', 'waiver add --until 2027-01-01T00:00:00Z', '--until'],
-    ['waiver list --cluster shop', 'waiver list', 'no effect'],
     ['baseline write --help', 'waiver add --help', 'waiver add --all'],
     ['check --isolate audit', 'check audit', 'no effect'],
     ['plugin list --no-isolate', 'plugin list', 'no effect'],

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { waiverExpiryOf } from '../src/commands/waivers/expiry.ts'
 import { fieldsOf, findingOf, notesOn } from '../src/commands/waivers/finding-of.ts'
 import { listedWaivers } from '../src/commands/waivers/listed-waivers.ts'
+import { nameReportedCluster } from '../src/commands/waivers/waiver-cluster.ts'
 
 const { waiversPretty } = await import('@restate-preflight/reporters')
 
@@ -44,24 +45,40 @@ describe('the finding for a waiver', () => {
     expect(() => findingOf(report({ findings }), word)).toThrow(message)
   })
 
-  it('is accepted with its current severity, on its own cluster', () => {
-    expect(fieldsOf(findingOf(report({ findings }), 'f-1'), report({}))).toEqual({
+  it('is accepted with its current severity', () => {
+    expect(fieldsOf(findingOf(report({ findings }), 'f-1'))).toEqual({
       fingerprint: 'health/node-alive:no-answer:node=N3',
       severity: 'high',
       maxMagnitude: 2,
-      cluster: '42',
     })
+  })
+})
+
+describe('the cluster of a waiver from a report', () => {
+  const about = (cluster: string | null) =>
+    report({ run: { cluster, addresses: ['http://n1:5122'] } as never })
+
+  it.each([
+    ['staging', undefined, 'staging'],
+    [null, 'staging', 'staging'],
+    [null, undefined, 'http://n1:5122'],
+  ])('is named for a run of %s with --cluster %s as %s', (configured, flag, cluster) => {
+    expect(nameReportedCluster(about(configured), flag)).toEqual({ cluster, clusterFingerprint: '42' })
+  })
+
+  it('cannot be another one', () => {
+    expect(() => nameReportedCluster(about('staging'), 'production')).toThrow('about the cluster staging')
   })
 })
 
 it('does not accept an outage that a finding causes', () => {
   const [cause] = findings
   const hung = { ...cause, severity: 'critical', note: 'critical because of …' } as Finding
-  expect(fieldsOf(hung, report({}))).not.toHaveProperty('severity')
+  expect(fieldsOf(hung)).not.toHaveProperty('severity')
 })
 
 it('does not accept the severity of an informational finding, which a waiver cannot have', () => {
-  expect(fieldsOf({ ...findings[0], severity: 'info' } as Finding, report({}))).not.toHaveProperty('severity')
+  expect(fieldsOf({ ...findings[0], severity: 'info' } as Finding)).not.toHaveProperty('severity')
 })
 
 it('warns that the outage that a finding causes still counts, unless its severity is accepted', () => {

@@ -2,6 +2,7 @@ import { existsSync, realpathSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { severities } from '@restate-preflight/core'
 import { isRecord } from '@restate-preflight/core/host'
+import { overrideMessages } from './cluster-checks.ts'
 import type { Path } from './mistake.ts'
 import { formatPath, type Place } from './validation/refusal.ts'
 
@@ -22,9 +23,7 @@ export const mergeFiles = (
   const places = new Map<string, Place>()
   const files = new Map<string, readonly string[]>()
   const merge = (given: readonly Written[], path: Path): unknown => {
-    const parts = inForce(
-      given.map((one) => ({ ...one, value: given.length > 1 ? longForm(one.value, path) : one.value })),
-    )
+    const parts = given.length > 1 && isCheckSetting(path) ? layerCheckSettings(given) : inForce(given)
     const last = parts.at(-1)?.value
     for (const { file } of parts) places.set(formatPath(path), { file, path })
     if (!isTable(last)) {
@@ -79,11 +78,26 @@ const inForce = (all: readonly Written[]): readonly Written[] =>
 const isTable = (value: unknown): value is Readonly<Record<string, unknown>> =>
   isRecord(value) && [Object.prototype, null].includes(Object.getPrototypeOf(value) as object | null)
 
-/** `acme/rule: high` only sets the severity, and keeps the options. */
-const longForm = (value: unknown, path: Path): unknown =>
-  path.length === 2 && path[0] === 'checks' && severities.some((one) => one === value)
-    ? { severity: value }
-    : value
+const isCheckSetting = (path: Path): boolean =>
+  path.at(-2) === 'checks' && path.length === (path[0] === 'clusters' ? 4 : 2)
+
+/** `acme/rule: high` keeps the imported options, and also applies to the messages that have an imported severity. */
+const layerCheckSettings = (given: readonly Written[]): readonly Written[] => {
+  const expanded = given.map(({ file, value }) => ({
+    file,
+    value: severities.some((one) => one === value) ? { severity: value } : value,
+  }))
+  const layers: Written[] = []
+  let messages: Readonly<Record<string, unknown>> = {}
+  for (const layer of inForce(expanded)) {
+    const { severity, messages: own } = isTable(layer.value) ? layer.value : {}
+    if (severities.some((one) => one === severity) && Object.keys(messages).length > 0)
+      layers.push({ file: layer.file, value: { messages: overrideMessages(messages, severity) } })
+    layers.push(layer)
+    if (isTable(own)) messages = isTable(own['$replace']) ? own['$replace'] : { ...messages, ...own }
+  }
+  return layers
+}
 
 /** The path of a plugin is relative to the file that names it, and also to the main configuration. If both exist, both are plugins. */
 const located = (plugin: unknown, file: string, directory: string): readonly unknown[] => {

@@ -83,7 +83,8 @@ export const findOwnConfig = async (folder: string): Promise<string | undefined>
 /** The part that has to be used before its missing variable matters; null for errors that always matter. */
 const optionalPart = ({ path, isUnset = false }: Mistake): string | null => {
   if (!isUnset) return null
-  if (path[0] === 'clusters') return formatPath(path.slice(0, 2))
+  // Checks are planned before it is known whether the cluster is read.
+  if (path[0] === 'clusters') return path[2] === 'checks' ? null : formatPath(path.slice(0, 2))
   return path[0] === 'serve' ? 'serve' : null
 }
 

@@ -1,11 +1,12 @@
 import { readFileSync, statSync } from 'node:fs'
-import { basename, extname, dirname, resolve } from 'node:path'
+import { basename, extname, dirname } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
 import { isRecord, unloadableOnThisNode } from '@restate-preflight/core/host'
 import { moduleName } from './config-search.ts'
 import { configLimits, type FileLimits, jsonCounter, pastLimit } from './file/limits.ts'
 import { readTextFile } from './file/read-file.ts'
 import { type FilesByPath, type FileSettings, mergeFiles } from './imports.ts'
+import { locateImport } from './import-path.ts'
 import { loadModule } from './load-module.ts'
 import { jsonFailure, loadFailure, type ParseFailure } from './position/parse-failure.ts'
 import { type ConfigSource, formatPosition, shortPath } from './validation/refusal.ts'
@@ -79,16 +80,16 @@ const keptApart = (file: string, value: unknown): unknown => {
   if (!isRecord(config)) throw new Error(`${basename(file)} must contain an object with settings`)
   const { $import = [], ...settings } = config
   // cosmiconfig does not pass a blank file to our loader, and then fails to merge it.
-  const isBlank = (path: unknown) =>
-    typeof path === 'string' && readFileSync(resolve(dirname(file), path), 'utf8').trim() === ''
-  const apart = { $import: [$import].flat().filter((path) => !isBlank(path)), all: [{ file, settings }] }
+  const isBlank = (path: unknown) => typeof path === 'string' && readFileSync(path, 'utf8').trim() === ''
+  const paths = [$import].flat().map((name) => (typeof name === 'string' ? locateImport(name, file) : name))
+  const apart = { $import: paths.filter((path) => !isBlank(path)), all: [{ file, settings }] }
   return isManifest(file) ? { [moduleName]: apart } : apart
 }
 
 const importsOf = (file: string, value: unknown): readonly string[] => {
   const config = configIn(file, value)
   const paths: readonly unknown[] = isRecord(config) ? [config['$import']].flat() : []
-  return paths.filter((path) => typeof path === 'string').map((path) => resolve(dirname(file), path))
+  return paths.filter((path) => typeof path === 'string').map((path) => locateImport(path, file))
 }
 
 /** Files that are neither modules nor `.json` are YAML. */

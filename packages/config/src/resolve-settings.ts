@@ -2,6 +2,7 @@ import { dirname } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
 import { builtinNamespaces, isRecord } from '@restate-preflight/core/host'
 import { servicesCollector } from './admin-settings.ts'
+import { applyClusterChecks } from './cluster-checks.ts'
 import { countedChecks } from './counted-checks.ts'
 import {
   firstSet,
@@ -27,6 +28,7 @@ import {
 } from './settings.ts'
 import { targetOf } from './target.ts'
 import { formatPath } from './validation/refusal.ts'
+import { readCheckSettings } from './value-types.ts'
 
 /**
  * Determines all settings. The order of priority is: flag, environment, profile, file, default. Lists are replaced, not merged.
@@ -34,17 +36,17 @@ import { formatPath } from './validation/refusal.ts'
  */
 export const resolveSettings = (input: SettingsInput): Settings => {
   const { flags, env, config: loaded, profile: named } = input
-  const { config } = loaded
   const reader = textReader(env)
   const inFile = `file ${loaded.file ?? ''}`
   const profileName = firstSet(
     [said(named, 'flag'), reader.variable([variableOf('profile')], asText)],
     settingTable.profile.default,
   )
-  const profile = profileOf(profileName.value, config)
+  const profile = profileOf(profileName.value, loaded.config)
   const inProfile = `profile ${profileName.value}`
   const { usesKubernetes, ...target } = targetOf(input, reader)
   const cluster = target.cluster.value
+  const config = applyClusterChecks(loaded.config, cluster)
   const sections: Sections = {
     file: { value: config, origin: inFile },
     profile: { value: profile, origin: inProfile },
@@ -66,6 +68,10 @@ export const resolveSettings = (input: SettingsInput): Settings => {
         ]),
       ],
       origin: config.plugins === undefined && config.builtinPlugins === undefined ? 'default' : inFile,
+    },
+    checks: {
+      value: readCheckSettings(config.checks ?? {}),
+      origin: config === loaded.config ? (config.checks ? inFile : 'default') : sections.cluster.origin,
     },
     outageLimits: {
       value: outageLimitsOf(config),

@@ -2,9 +2,10 @@ import { type Check, type Config, type Options, PreflightError } from '@restate-
 import { type Collector, isRecord, isStandardSchema, resolveOptions } from '@restate-preflight/core/host'
 import { matchesPattern } from '@restate-preflight/engine'
 import { servicesCollector } from './admin-settings.ts'
+import { applyClusterChecks } from './cluster-checks.ts'
 import type { LoadedConfig } from './load-config.ts'
-import { shown, suggestion, type Mistake } from './mistake.ts'
-import { maxListed, refusalOf } from './validation/refusal.ts'
+import { shown, suggestion, type Mistake, type Path } from './mistake.ts'
+import { formatPath, maxListed, refusalOf } from './validation/refusal.ts'
 
 /** An object with options: a check or a collector. */
 interface Configurable {
@@ -14,30 +15,64 @@ interface Configurable {
 }
 
 /**
- * Validates the settings of checks and collectors.
+ * Validates the settings of checks and collectors, with the options that apply to a cluster.
  * @throws PreflightError RP1004 with all errors, RP1107 for an invalid schema.
  */
 export const validateChecks = async (
   { config, source }: LoadedConfig,
   checks: readonly Check[],
   collectors: readonly Collector[],
+  cluster: string | null = null,
 ): Promise<void> => {
-  const mistakes = checkMistakes(config, checks, collectors)
+  const mistakes = checkMistakes(config, checks, collectors, [cluster])
   if (mistakes.length > 0) throw await refusalOf(mistakes, source)
 }
 
 /**
- * Errors in the settings of checks and collectors: their IDs and options. The schema of a check is applied even without settings, unless the
- * check is off, because it may require an option.
+ * Errors in the settings of checks and collectors: their IDs, and the options that apply to each of `clusters`.
  * @throws PreflightError RP1107 for an invalid schema.
  */
 export const checkMistakes = (
   config: Config,
   checks: readonly Check[],
   collectors: readonly Collector[],
+  clusters: readonly (string | null)[],
 ): readonly Mistake[] => {
-  const settings = config.checks ?? {}
-  const on = checks.filter(({ id }) => settings[id] !== 'off')
+  const ids = checks.map(({ id }) => id)
+  const findNameMistakes = (section: Pick<Config, 'checks'>, parent: Path): readonly Mistake[] =>
+    [
+      ...strangers('checks', section.checks ?? {}, ids),
+      ...checks.flatMap((check) => messageMistakes(check, section)),
+    ].map(({ path, reason }) => ({ path: [...parent, ...path], reason }))
+  // Clusters share the mistakes in the options that they do not override.
+  const ofOptions = new Map(
+    clusters
+      .flatMap((cluster) => findOptionMistakes(config, checks, collectors, cluster))
+      .map((mistake) => [`${formatPath(mistake.path)} ${mistake.reason}`, mistake]),
+  )
+  return [
+    ...findNameMistakes(config, []),
+    ...Object.entries(config.clusters ?? {}).flatMap(([name, own]) =>
+      findNameMistakes(own, ['clusters', name]),
+    ),
+    ...strangers('collectors', config.collectors ?? {}, [
+      ...collectors.map(({ fact }) => fact.id),
+      servicesCollector,
+    ]),
+    ...ofOptions.values(),
+    ...policyMistakes(config.profiles, ids),
+  ]
+}
+
+/** The schema of a check is applied even without settings, unless the check is off, because it may require an option. */
+const findOptionMistakes = (
+  written: Config,
+  checks: readonly Check[],
+  collectors: readonly Collector[],
+  cluster: string | null,
+): readonly Mistake[] => {
+  const config = applyClusterChecks(written, cluster)
+  const on = checks.filter(({ id }) => config.checks?.[id] !== 'off')
   const needed = new Set(on.flatMap(({ facts }) => Object.values(facts).map(({ id }) => id)))
   const known: readonly Configurable[] = [
     ...on.map(({ id, options }) => ({ key: 'checks' as const, id, options })),
@@ -45,26 +80,17 @@ export const checkMistakes = (
       .filter(({ fact }) => needed.has(fact.id))
       .map(({ fact, options }) => ({ key: 'collectors' as const, id: fact.id, options })),
   ]
-  return [
-    ...strangers(
-      'checks',
-      settings,
-      checks.map(({ id }) => id),
-    ),
-    ...strangers('collectors', config.collectors ?? {}, [
-      ...collectors.map(({ fact }) => fact.id),
-      servicesCollector,
-    ]),
-    ...known.flatMap((one) => optionMistakes(one, configured(config[one.key]?.[one.id]))),
-    ...checks.flatMap((check) => messageMistakes(check, config)),
-    ...policyMistakes(
-      config.profiles,
-      checks.map(({ id }) => id),
-    ),
-  ]
+  const mistakes = known.flatMap((one) => optionMistakes(one, configured(config[one.key]?.[one.id])))
+  if (cluster === null) return mistakes
+  return mistakes.map(({ path, reason }) => {
+    const [, id = '', , option = ''] = path
+    const own = written.clusters?.[cluster]?.checks?.[id]
+    const isInherited = option in configured(written.checks?.[id]) && !(option in configured(own))
+    return { path: own === undefined || isInherited ? path : ['clusters', cluster, ...path], reason }
+  })
 }
 
-const messageMistakes = ({ id, messages }: Check, { checks }: Config): readonly Mistake[] => {
+const messageMistakes = ({ id, messages }: Check, { checks }: Pick<Config, 'checks'>): readonly Mistake[] => {
   const setting = checks?.[id]
   if (typeof setting !== 'object') return []
   const declared = Object.keys(messages)

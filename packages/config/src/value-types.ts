@@ -73,16 +73,18 @@ export const policy: ValueType<PolicyRules> = {
   toConfig: ({ maxAgeMs, ...rules }) => ({ ...rules, maxAge: maxAgeMs && formatDuration(maxAgeMs) }),
 }
 
-export const checks: ValueType<{ readonly [checkId: string]: ConfiguredCheck }> = {
-  fromConfig: (written: NonNullable<Config['checks']>) =>
-    Object.fromEntries(
-      Object.entries(written).map(([id, setting]): [string, ConfiguredCheck] => {
-        if (setting === 'off') return [id, { enabled: false, options: {} }]
-        if (typeof setting === 'string') return [id, { enabled: true, severity: setting, options: {} }]
-        return [id, { options: {}, ...setting, enabled: true }]
-      }),
-    ),
-}
+type ConfiguredChecks = { readonly [checkId: string]: ConfiguredCheck }
+
+export const checks: ValueType<ConfiguredChecks> = {}
+
+export const readCheckSettings = (written: NonNullable<Config['checks']>): ConfiguredChecks =>
+  Object.fromEntries(
+    Object.entries(written).map(([id, setting]): [string, ConfiguredCheck] => {
+      if (setting === 'off') return [id, { enabled: false, options: {} }]
+      if (typeof setting === 'string') return [id, { enabled: true, severity: setting, options: {} }]
+      return [id, { options: {}, ...setting, enabled: true }]
+    }),
+  )
 
 export const collectors: ValueType<NonNullable<Config['collectors']>> = {
   fromConfig: (written: NonNullable<Config['collectors']>, directory) =>

@@ -7,27 +7,14 @@ interface Expanded {
   readonly mistakes: readonly Mistake[]
 }
 
-const reference = /\$?\$\{([A-Za-z_][A-Za-z0-9_]*)\}/g
+const reference = /\$?\$\{([A-Za-z_][A-Za-z0-9_]*)(?:(:[-?+=])([^}]*))?\}/g
 
 /**
- * Replaces `${NAME}` in all texts of a configuration by the environment variable. `$${NAME}` becomes `${NAME}`. A variable that is
- * not set is an error, because an empty address or path would only fail later. Its text is left as it is.
+ * Replaces `${NAME}` and `${NAME:-DEFAULT}` in all texts of a configuration by the environment variable. `$${NAME}` becomes `${NAME}`. A
+ * variable that is not set and has no default is an error, because an empty address or path would only fail later. Its text is left as it is.
  */
 export const withVariables = (value: unknown, env: Environment, path: Path = []): Expanded => {
-  if (typeof value === 'string') {
-    const missing = new Set<string>()
-    const text = value.replaceAll(reference, (written, name: string) => {
-      if (written.startsWith('$$')) return written.slice(1)
-      if (env[name] === undefined) missing.add(name)
-      return env[name] ?? written
-    })
-    const mistakes = [...missing].map((name) => ({
-      path,
-      reason: `the environment variable ${name} is not set`,
-      isUnset: true,
-    }))
-    return { value: text, mistakes }
-  }
+  if (typeof value === 'string') return expandText(value, env, path)
   if (Array.isArray(value)) {
     const parts = value.map((part, index) => withVariables(part, env, [...path, index]))
     return { value: parts.map((part) => part.value), mistakes: parts.flatMap(({ mistakes }) => mistakes) }
@@ -40,4 +27,24 @@ export const withVariables = (value: unknown, env: Environment, path: Path = [])
     value: Object.fromEntries(parts.map(([name, part]) => [name, part.value])),
     mistakes: parts.flatMap(([, { mistakes }]) => mistakes),
   }
+}
+
+const expandText = (text: string, env: Environment, path: Path): Expanded => {
+  const mistakes = new Map<string, Mistake>()
+  const expand = (written: string, name: string, operator?: string, fallback = ''): string => {
+    if (written.startsWith('$$')) return written.slice(1)
+    if (operator === ':-' && !fallback.includes('${')) return env[name] || fallback
+    if (operator === undefined && env[name] !== undefined) return env[name]
+    mistakes.set(
+      name,
+      operator === undefined
+        ? { path, reason: `the environment variable ${name} is not set`, isUnset: true }
+        : {
+            path,
+            reason: `this form of a variable is not supported; write \${${name}} or \${${name}:-TEXT}`,
+          },
+    )
+    return written
+  }
+  return { value: text.replaceAll(reference, expand), mistakes: [...mistakes.values()] }
 }

@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { defineConfig } from '@restate-preflight/core'
 import { expect, it } from 'vitest'
 import { loadConfig } from '../src/load-config.ts'
 import { folderWith } from './folder.ts'
@@ -67,4 +68,49 @@ it('counts a file once that two others import, and lets both override it', async
     'platform/common.yaml': 'output: [json=out.json]\nfailOn: critical',
   })
   expect(config).toMatchObject({ output: ['json=out.json', 'pretty'], failOn: 'low' })
+})
+
+it.each([
+  ['low', { severity: 'low', messages: { a: 'low', b: 'low' } }],
+  ['{ severity: low, messages: { b: medium } }', { severity: 'low', messages: { a: 'low', b: 'medium' } }],
+  ['{ severity: low, messages: { $replace: {} } }', { severity: 'low', messages: {} }],
+  ['{ required: true }', { required: true, messages: { a: 'high', b: 'critical' } }],
+])('applies %s to the imported severities of messages', async (own, expected) => {
+  const checks = (setting: string) => `checks: { acme/rule: ${setting} }`
+  const text = (setting: string) =>
+    `${checks(setting)}\nclusters: { a: { addresses: [n1], ${checks(setting)} } }`
+  const { config } = await load(text(own), {
+    'platform/base.yaml': text('{ messages: { a: high, b: critical } }'),
+  })
+  expect([config.checks, config.clusters?.['a']?.checks]).toEqual([
+    { 'acme/rule': expected },
+    { 'acme/rule': expected },
+  ])
+})
+
+it('imports a file of a package that does not export it, and names a package that is missing', async () => {
+  const importer = { 'platform/base.yaml': "$import: '@acme/rules/base.yaml'" }
+  const { config } = await load('', {
+    ...importer,
+    'node_modules/@acme/rules/package.json': '{ "exports": "./plugin.js" }',
+    'node_modules/@acme/rules/base.yaml': 'failOn: low',
+  })
+  expect(config).toEqual({ failOn: 'low' })
+  await expect(load('', importer)).rejects.toThrow('@acme/rules/base.yaml: the package is not installed')
+})
+
+it('has types for $import and $replace', async () => {
+  const own = defineConfig({
+    $import: './a.yaml',
+    plugins: { $replace: [] },
+    checks: { 'acme/rule': { $replace: 'high' } },
+  })
+  const { config } = await load('', {
+    'platform/base.yaml': '$import: ../own.json',
+    'own.json': JSON.stringify({ ...own, $import: 'b.yaml' }),
+    'b.yaml': base,
+  })
+  expect(config).toEqual({ plugins: [], checks: { 'acme/rule': 'high' } })
+  // @ts-expect-error Without an import, there is nothing to replace.
+  defineConfig({ plugins: { $replace: [] } })
 })

@@ -14,6 +14,20 @@ describe('variables in a configuration', () => {
     })
   })
 
+  it.each([
+    [{ ADDR: 'n1:5122' }, 'n1:5122'],
+    [{ ADDR: '' }, 'host:5122'],
+    [{}, 'host:5122'],
+  ])('can have a default, with %j', (env, value) => {
+    expect(withVariables('${ADDR:-host:5122}', env)).toEqual({ value, mistakes: [] })
+  })
+
+  it.each(['${ADDR:?missing}', '${ADDR:-${OTHER}}'])('cannot be written as %s', (text) => {
+    expect(withVariables(text, {}).mistakes).toEqual([
+      { path: [], reason: expect.stringContaining('${ADDR:-TEXT}') },
+    ])
+  })
+
   it('must be set, and are reported together with all other mistakes, each with its line', async () => {
     await using folder = await folderWith({
       'restate-preflight.config.yaml': 'defaultCluster: ${NONE}\nfailOn: dire\n',

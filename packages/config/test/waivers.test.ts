@@ -157,7 +157,7 @@ waivers:
     [
       'with a fingerprint that was read as a number',
       { cluster: 9223372036854775809 },
-      'cluster: 9223372036854776000 is not a cluster name, or a cluster fingerprint in quotes',
+      'cluster: 9223372036854776000 is not a cluster name, an address, or a cluster fingerprint in quotes',
     ],
     [
       'that is valid for too long',

@@ -29,7 +29,7 @@ export {
   type HttpReply,
   type HttpRequest,
 } from './checks/collector.ts'
-export { type Config, type ConfigFile, defineConfig } from './settings/config.ts'
+export { type Config, type ConfigFile, defineConfig, type Replaceable } from './settings/config.ts'
 export { derived, logWithId, type ReplicaOnNode, replicasIn } from './facts/derived.ts'
 export type { EarlierSnapshot, RecordedHistory } from './facts/earlier-run-facts.ts'
 export type { ErrorCode } from './error/catalogue.ts'

@@ -119,3 +119,4 @@ export {
   type HistoryComparison,
 } from './select/ban-history.ts'
 export { canForbidRestarts } from './select/plan.ts'
+export { describeOtherCluster, selectCluster } from './waive/waiver-cluster.ts'

@@ -4,7 +4,6 @@ import { type AllClustersReport, allClustersReport } from '@restate-preflight/en
 import { checkCluster, type CheckClusterInput } from './check-cluster.ts'
 import type { Recorder } from '../history/recorder.ts'
 import { openOrExplain } from '../connect/open-or-explain.ts'
-import type { Prepared } from '../plugins/prepare.ts'
 import type { Progress } from '../output/progress.ts'
 
 /**
@@ -19,9 +18,8 @@ export const configuredClusters = ({ config }: LoadedConfig): readonly string[] 
   })
 }
 
-interface AllClusters extends Prepared, Pick<CheckClusterInput, 'waivers' | 'tool' | 'signal'> {
-  /** The settings for each cluster. */
-  readonly clusters: readonly Settings[]
+interface AllClusters extends Pick<CheckClusterInput, 'waivers' | 'tool' | 'signal'> {
+  readonly clusters: readonly Pick<CheckClusterInput, 'settings' | 'prepared'>[]
   readonly progress: Progress
   /** Opens the history for a cluster; undefined if the runs are not recorded. */
   readonly openRecorder?: ((settings: Settings) => Recorder) | undefined
@@ -29,8 +27,8 @@ interface AllClusters extends Prepared, Pick<CheckClusterInput, 'waivers' | 'too
 
 /** Checks several clusters in parallel. */
 export const checkAll = async (all: AllClusters): Promise<AllClustersReport> => {
-  const { clusters, progress, openRecorder, waivers, tool, signal, ...prepared } = all
-  const reports = await inParallel(clusters, progress, async (settings) => {
+  const { clusters, progress, openRecorder, waivers, tool, signal } = all
+  const reports = await inParallel(clusters, progress, async ({ settings, prepared }) => {
     const { report } = await checkCluster({
       settings,
       prepared,

@@ -1,4 +1,4 @@
-import type { RunInput, WaiverSet } from '@restate-preflight/engine'
+import { type RunInput, selectCluster, type WaiverSet } from '@restate-preflight/engine'
 import type { Settings } from '@restate-preflight/config'
 import type { Prepared } from '../plugins/prepare.ts'
 
@@ -17,7 +17,7 @@ export const judgingOf = (
 ): Judging => ({
   plan,
   policy: settings,
-  waivers,
+  waivers: waivers && selectCluster(waivers, settings),
   confirm: settings.confirm,
   settleMs: settings.settleMs,
   tool: { ...tool, plugins: plugins.map(({ name, version }) => ({ name, version })) },

@@ -21,6 +21,7 @@ import {
 import { withTargetFor } from '../connect/with-nodes.ts'
 import { outputsForAll, parseOutputs, writeOutput } from '../output/outputs.ts'
 import { prepare, waiversOf } from '../plugins/prepare.ts'
+import { sharePlans } from '../plugins/shared-plans.ts'
 import { readRecording } from '../connect/source.ts'
 
 export default class Check extends PreflightCommand {
@@ -125,17 +126,17 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
   ): Promise<void> {
     const { checkAll, configuredClusters } = await import('../check/all-clusters.ts')
     const settingsOf = (cluster?: string) => this.settingsOfWords(loaded, { ...flags, cluster }, words)
-    const clusters = configuredClusters(loaded).map(settingsOf)
-    // Only the connection differs between the clusters.
     const settings = this.settingsOfWords(loaded, flags, words)
     const outputs = outputsForAll(parseOutputs(settings.output, formatNames), allClustersFormatNames)
-    const prepared = await prepare(loaded, settings)
-    const waivers = await waiversOf(loaded, settings, prepared.plugins)
-    using run = startRun(flags, settings, { prepared, settingsOf })
+    const prepareCluster = sharePlans(loaded, (own) => prepare(loaded, own))
+    const clusters = []
+    for (const own of configuredClusters(loaded).map(settingsOf))
+      clusters.push({ settings: own, prepared: await prepareCluster(own) })
+    const waivers = await waiversOf(loaded, settings, clusters[0]?.prepared.plugins ?? [])
+    using run = startRun(flags, settings, { prepared: null, settingsOf })
     const { streams, signal, progress } = run
     const history = flags.record ? await import('../history/recorder.ts') : undefined
     const report = await checkAll({
-      ...prepared,
       clusters,
       waivers,
       tool: this.tool,

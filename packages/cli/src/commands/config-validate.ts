@@ -27,7 +27,9 @@ export default class ConfigValidate extends PreflightCommand {
         translate: translateConfig,
       }),
     )
-    const settings = this.settingsFrom(loaded, flags)
+    const selected = this.settingsFrom(loaded, flags)
+    // A required option may only be set for each cluster.
+    const settings = this.settingsFrom(loaded, { cluster: selected.cluster ?? selected.clusterNames[0] })
     const { plugins, plan } = await prepare(loaded, settings, { forStep: true })
     const waivers = await waiversOf(loaded, settings, plugins)
     const { planned } = plan

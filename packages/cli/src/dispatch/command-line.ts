@@ -98,10 +98,6 @@ const earlierFlags: ReadonlyMap<string, EarlierFlag> = new Map(
       commands: /^(?:check|capture) /u,
       translate: (flag, value) => withoutEffect(`${flag} ${value()}`, 'Use a profile to select checks.'),
     },
-    '--cluster': {
-      commands: /^waiver /u,
-      translate: (flag, value) => withoutEffect(`${flag} ${value()} for waiver commands`, 'Remove it.'),
-    },
     '--detail': {
       commands: /^(?:check|gate|status|wait) /u,
       translate: (flag, value) => {

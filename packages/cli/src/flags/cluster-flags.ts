@@ -39,6 +39,7 @@ const flagsOfCommands: ReadonlyMap<string, readonly FlagName[]> = new Map<string
   ...['checks', 'config validate', 'history diff', 'history show', 'plugin list'].map(
     (name) => [name, ['config']] as const,
   ),
+  ['waiver add', ['config', ...repeatedFor('history'), 'admin-url', 'environment', 'waivers']],
   ['waiver', ['config', 'waivers']],
   ['history copy', []],
 ])

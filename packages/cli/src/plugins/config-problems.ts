@@ -34,7 +34,11 @@ export const validConfig = async ({ mistakes, ...loaded }: InspectedConfig): Pro
     found.push({ path: ['plugins'], reason: plugins.message })
   } else if (plugins.length > 0) {
     const checks = plugins.flatMap((plugin) => plugin.checks)
-    found.push(...checkMistakes(config, checks, collectorsOf(checks)), ...selectorMistakes(config, plugins))
+    const names = Object.keys(config.clusters ?? {})
+    found.push(
+      ...checkMistakes(config, checks, collectorsOf(checks), names.length > 0 ? names : [null]),
+      ...selectorMistakes(config, plugins),
+    )
   }
   if (found.length > 0) throw await refusalOf(found, source)
   return loaded

@@ -65,6 +65,7 @@ export const prepare = async (
     loaded,
     plugins.flatMap((plugin) => plugin.checks),
     plugins.flatMap((plugin) => collectorsOf(plugin.checks)),
+    settings.cluster,
   )
   const collectors = planCollectors(plugins, settings.collectors)
   const { checks, counted } = requireCustomChecks(settings, plugins, loaded.config)

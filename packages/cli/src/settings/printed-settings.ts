@@ -1,4 +1,5 @@
 import {
+  applyClusterChecks,
   formatPath,
   type LoadedConfig,
   type RowName,
@@ -46,7 +47,7 @@ export const printedSettings = (
         originOf(config.plugins),
       ),
     ],
-    checks: [row('checks', config.checks ?? {}, origins.checks)],
+    checks: [row('checks', applyClusterChecks(config, settings.cluster).checks ?? {}, origins.checks)],
     outageLimits: [row('outages', config.outages ?? {}, origins.outageLimits)],
   }
   const pathOf = (key: string): string =>

@@ -82,6 +82,16 @@ const ingress = settings<NonNullable<ClusterConfig['ingress']>>({
   probes: z.boolean(),
 })
 
+const check = z.union([
+  z.pipe(z.string(), z.enum(['off', ...severities])),
+  settings<CheckConfig>({
+    severity: z.enum(severities),
+    messages: tableSchema(z.enum(severities)),
+    required: z.boolean(),
+    options,
+  }),
+])
+
 const cluster = settings<ClusterConfig>({
   addresses: filledList(text),
   namespace: acceptedText(namespaceWords, isNamespace),
@@ -92,6 +102,7 @@ const cluster = settings<ClusterConfig>({
   addressMap: tableSchema(text),
   singleAddress: z.boolean(),
   tls: settings({ ...tlsFiles, anyHost: z.boolean() }),
+  checks: tableSchema(check),
   ingress,
   diskCapacity: byteSize,
   etcdMaxRequestBytes: byteSize,
@@ -137,16 +148,6 @@ const profile = settings<ProfileConfig>({
   timeout: duration,
   policy,
 })
-
-const check = z.union([
-  z.pipe(z.string(), z.enum(['off', ...severities])),
-  settings<CheckConfig>({
-    severity: z.enum(severities),
-    messages: tableSchema(z.enum(severities)),
-    required: z.boolean(),
-    options,
-  }),
-])
 
 const outage = z.union([
   z.pipe(z.string(), z.enum(['off'])),
@@ -221,6 +222,7 @@ const serve = settings<ServeConfig>({
 
 const config = settings<Config>({
   $schema: text,
+  $import: z.union([z.string(), z.array(z.string())]),
   clusters: tableSchema(cluster),
   defaultCluster: text,
   plugins: z.array(plugin),

@@ -53,7 +53,7 @@ export const settings = <T>(
 }
 
 const unknownSetting = (name: unknown, names: readonly string[]): string =>
-  `unknown setting${suggestion(name, names) || `; use one of ${names.filter((known) => known !== '$schema').join(', ')}`}`
+  `unknown setting${suggestion(name, names) || `; use one of ${names.filter((known) => !known.startsWith('$')).join(', ')}`}`
 
 const typeWords: Readonly<Record<string, string>> = {
   array: 'a list',

@@ -55,9 +55,10 @@ const entry = settings<WaiverEntry>(
     maxMagnitude: accepted('a number of at least 0', (value) => typeof value === 'number' && value >= 0),
     severity: z.enum(severities.filter((severity) => severity !== 'info')),
     cluster: acceptedText(
-      'a cluster name, or a cluster fingerprint in quotes',
+      'a cluster name, an address, or a cluster fingerprint in quotes',
       (value) => value.trim() !== '',
     ),
+    clusterFingerprint: acceptedText('a cluster fingerprint in quotes', (value) => value.trim() !== ''),
   },
   ['id', 'reason', 'expires'],
 )
@@ -78,6 +79,7 @@ export const waiverOf = (value: Readonly<Record<string, unknown>>): Waiver => {
   }
   const parts = fingerprintParts(value['fingerprint'])
   const laterMessages = parts && laterMessagesOf(parts.check, parts.message)
+  const clusterFingerprint = optional('clusterFingerprint')
   const targets = Array.isArray(value['targets'])
     ? value['targets'].flatMap((one) => targetOf(String(one)) ?? [])
     : null
@@ -95,7 +97,8 @@ export const waiverOf = (value: Readonly<Record<string, unknown>>): Waiver => {
     expiresAt: time('expires') ?? instantOf(0),
     maxMagnitude: typeof value['maxMagnitude'] === 'number' ? value['maxMagnitude'] : null,
     severity: severities.find((severity): severity is Severity => severity === value['severity']) ?? null,
-    cluster: optional('cluster'),
+    cluster: optional('cluster') ?? clusterFingerprint,
+    ...(clusterFingerprint !== null && { clusterFingerprint }),
   }
 }
 

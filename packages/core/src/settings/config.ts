@@ -28,6 +28,8 @@ export type ByteSize = string | number
 export interface ConfigFile {
   /** JSON schema for editors. Ignored by restate-preflight. */
   readonly $schema?: string
+  /** Files with shared settings, which this file overrides: paths relative to this file, or files in installed packages. */
+  readonly $import?: string | readonly string[]
   /** Clusters by name, for `--cluster`. */
   readonly clusters?: { readonly [name: string]: ClusterConfig }
   /** Cluster to use if neither an address nor a cluster is given. */
@@ -113,6 +115,8 @@ export interface ClusterConfig {
     /** Whether certificates of nodes may be for other hosts, as nodes accept them with `tls.allowed-subject-names`. Default false. */
     readonly anyHost?: boolean
   }
+  /** Settings of checks that override those under `checks` for this cluster. An option or a message that is not named here keeps its setting. */
+  readonly checks?: { readonly [checkId: string]: 'off' | Severity | CheckConfig }
   /** How calls are tried. Default: through the ingress port of each node. */
   readonly ingress?: {
     /** An ingress to try in addition to those of the nodes, for example `https://restate.example.com`. */
@@ -255,5 +259,15 @@ export interface CollectorConfig {
   readonly tls?: { readonly ca?: string; readonly cert?: string; readonly key?: string }
 }
 
+/** Settings in a file with `$import`. Each value can be `{ $replace: VALUE }`, so that it is not merged with the imported value. */
+export type Replaceable<Settings> = Settings extends readonly unknown[]
+  ? Settings
+  : { readonly [Key in keyof Settings]: Replaceable<Settings[Key]> | { readonly $replace: Settings[Key] } }
+
 /** Adds types to a configuration in a JavaScript or TypeScript file. Returns the configuration unchanged. */
-export const defineConfig = (config: Config): Config => config
+export function defineConfig(config: Replaceable<Config> & Required<Pick<Config, '$import'>>): Config
+/** Adds types to a configuration without imports. Returns the configuration unchanged. */
+export function defineConfig(config: Config): Config
+export function defineConfig(config: object): Config {
+  return config
+}

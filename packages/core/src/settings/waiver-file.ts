@@ -36,6 +36,8 @@ export interface WaiverEntry {
   readonly maxMagnitude?: number
   /** Highest accepted severity. The default is the severity of the check. */
   readonly severity?: Exclude<Severity, 'info'>
-  /** Name or fingerprint of the cluster. If not set, the waiver applies to all clusters. */
+  /** The cluster: its name in the configuration or in Restate, the address through which it is read, or its fingerprint. If not set, the waiver applies to all clusters. */
   readonly cluster?: string
+  /** The fingerprint of that cluster, from a report. It excludes other clusters with the same name or address. */
+  readonly clusterFingerprint?: string
 }

@@ -22,6 +22,7 @@ const left = (added: Partial<Waiver>, knownIds: readonly string[] = []) => {
   const report = {
     cluster: { fingerprint: '42', name: 'shop' },
     findings: [finding],
+    run: { addresses: [] },
     waivers: { file: 'waivers.yaml', entries: knownIds.map((id) => ({ id })) },
   } as unknown as Report
   return leftToAccept(report, [{ ...waiver, ...added }], now).length

@@ -4,7 +4,8 @@ import type { JudgedCheck } from '../judge/judged-check.ts'
 import { findingsOf } from './findings.ts'
 import type { Cover } from '../waive/cover.ts'
 import { isJudgedOn } from '../waive/judged-on.ts'
-import { activeUse, isExpired, isForCluster, type WaiverUse } from '../waive/waiver-use.ts'
+import { describeOtherCluster, isForCluster, type ReadCluster } from '../waive/waiver-cluster.ts'
+import { activeUse, isExpired, type WaiverUse } from '../waive/waiver-use.ts'
 import { concernsCheck, type Waiver, type WaiverSet } from '../waive/waiver.ts'
 
 interface CheckedSnapshot {
@@ -34,7 +35,7 @@ const useOf = (
   snapshot: Snapshot,
 ): WaiverUse => {
   if (!isForCluster(waiver, clusterOf(snapshot)))
-    return { waiver, state: 'elsewhere', because: `it is for the cluster ${waiver.cluster}` }
+    return { waiver, state: 'elsewhere', because: describeOtherCluster(waiver) }
   if (isExpired(waiver, snapshot.endedAt))
     return { waiver, state: 'expired', because: `expired at ${minuteOf(waiver.expiresAt)}` }
   const [outgrown] = cover.outgrown(waiver)
@@ -49,7 +50,13 @@ const useOf = (
     : { waiver, state: 'not-judged', because: `${unjudged.check.id} is unknown` }
 }
 
-const clusterOf = (snapshot: Snapshot) => {
+const clusterOf = (snapshot: Snapshot): ReadCluster => {
   const configuration = valueOf(snapshot, facts.nodesConfiguration)
-  return { fingerprint: configuration?.clusterFingerprint ?? null, name: configuration?.clusterName ?? null }
+  return {
+    fingerprint: configuration?.clusterFingerprint ?? null,
+    name: configuration?.clusterName ?? null,
+    addresses: snapshot.addresses,
+    adminUrl: snapshot.adminUrl,
+    kubernetes: snapshot.kubernetes,
+  }
 }

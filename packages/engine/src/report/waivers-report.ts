@@ -17,6 +17,8 @@ export interface WaiverReport {
   readonly because: string
   /** The check ID or glob. */
   readonly check: string
+  /** The name, address or fingerprint of its cluster. Missing if it applies to all clusters. */
+  readonly cluster?: string
   readonly reason: string
   readonly owner: string | null
   readonly ticket: string | null
@@ -39,6 +41,7 @@ export const waiversReport = (
     state,
     because,
     check: waiver.check,
+    ...(waiver.cluster !== null && { cluster: waiver.cluster }),
     reason: waiver.reason,
     owner: waiver.owner,
     ticket: waiver.ticket,

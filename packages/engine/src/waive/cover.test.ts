@@ -2,7 +2,7 @@ import type { Severity } from '@restate-preflight/core'
 import type { Confirmation } from '@restate-preflight/core/host'
 import { expect, it } from 'vitest'
 import { coverOf } from './cover.ts'
-import { isForCluster } from './waiver-use.ts'
+import { isForCluster, selectCluster } from './waiver-cluster.ts'
 import type { Waiver } from './waiver.ts'
 
 const listNodes = (ids: readonly string[]) => ids.map((id) => ({ kind: 'node' as const, id }))
@@ -86,5 +86,42 @@ it.each([
   ['shop', true],
   ['staging', false],
 ])('applies a waiver for the cluster %s to "shop" with the fingerprint 42: %s', (cluster, applies) => {
-  expect(isForCluster(waiver({ cluster }), { fingerprint: '42', name: 'shop' })).toBe(applies)
+  expect(isForCluster(waiver({ cluster }), { fingerprint: '42', name: 'shop', addresses: [] })).toBe(applies)
+})
+
+const production = { fingerprint: '42', name: 'shop', addresses: ['http://n1:5122'] }
+
+it.each<[string, Partial<Waiver>, string | null, boolean]>([
+  ['its configured name', { cluster: 'production' }, 'production', true],
+  ['another configured name', { cluster: 'staging' }, 'production', false],
+  ['another configured cluster that has its name in Restate', { cluster: 'shop' }, 'production', false],
+  ['a copy with its fingerprint', { cluster: 'staging', clusterFingerprint: '42' }, 'production', false],
+  [
+    'an earlier cluster with its name',
+    { cluster: 'production', clusterFingerprint: '7' },
+    'production',
+    false,
+  ],
+  [
+    'its fingerprint, if it is read by address',
+    { cluster: 'production', clusterFingerprint: '42' },
+    null,
+    true,
+  ],
+  ['its address', { cluster: 'http://n1:5122' }, null, true],
+  ['another address', { cluster: 'http://n9:5122' }, 'production', false],
+  ['no cluster', { cluster: null }, 'production', true],
+])('decides about a waiver for %s', (_, fields, cluster, applies) => {
+  const clusterNames = ['production', 'staging', 'shop']
+  const { waivers } = selectCluster(
+    { file: 'waivers.yaml', waivers: [waiver(fields)] },
+    { cluster, clusterNames },
+  )
+  expect(waivers.map((one) => isForCluster(one, production))).toEqual([applies])
+})
+
+it('knows a cluster in Kubernetes by its context and namespace, not by the address of a pod', () => {
+  const read = { ...production, kubernetes: { context: 'eu', namespace: 'shop', statefulSet: null } }
+  const names = ['kubernetes://eu/shop', 'kubernetes://us/shop', 'http://n1:5122']
+  expect(names.map((cluster) => isForCluster(waiver({ cluster }), read))).toEqual([true, false, false])
 })

@@ -25,12 +25,6 @@ const expiryNoticeMs = 7 * dayMs
 export const isExpired = ({ expiresAt }: Waiver, now: Instant): boolean =>
   Date.parse(expiresAt) <= Date.parse(now)
 
-/** Whether a waiver is for a cluster with this fingerprint and name. */
-export const isForCluster = (
-  { cluster }: Waiver,
-  { fingerprint, name }: { readonly fingerprint: string | null; readonly name: string | null },
-): boolean => cluster === null || cluster === fingerprint || cluster === name
-
 /** The state of a waiver that covers findings and is not outgrown. */
 export const activeUse = (waiver: Waiver, now: Instant): WaiverUse => {
   const leftMs = Date.parse(waiver.expiresAt) - Date.parse(now)

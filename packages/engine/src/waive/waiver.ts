@@ -26,8 +26,12 @@ export interface Waiver {
   readonly maxMagnitude: number | null
   /** Highest accepted severity; null for the default severity of the check. */
   readonly severity: Severity | null
-  /** Fingerprint or name of the cluster; null for any. */
+  /** Name, address or fingerprint of the cluster; null for any. */
   readonly cluster: string | null
+  /** Excludes other clusters with the same name or address. */
+  readonly clusterFingerprint?: string
+  /** If a run reads a configured cluster and `cluster` is a configured name: whether they are the same. */
+  readonly isForSelectedCluster?: boolean
 }
 
 /** The contents of a waiver file. */

@@ -33,7 +33,18 @@ export const waiverNotes = (page: Page, { waivers }: Report): Block =>
 const maxNotes = 5
 
 const entryBlock = (page: Page, entry: WaiversReport['entries'][number]): Block => {
-  const { id, state, because, check, reason, owner, ticket, severity, maxMagnitude } = entry
+  const {
+    id,
+    state,
+    because,
+    check,
+    cluster = 'all clusters',
+    reason,
+    owner,
+    ticket,
+    severity,
+    maxMagnitude,
+  } = entry
   const limits = [
     ...(severity === null ? [] : [`up to ${severity}`]),
     ...(maxMagnitude === null ? [] : [`up to magnitude ${maxMagnitude}`]),
@@ -42,6 +53,7 @@ const entryBlock = (page: Page, entry: WaiversReport['entries'][number]): Block 
   return [
     ...headline(page, marks[state], id, because),
     ...labelled(page, 'check', [check, ...limits].join(', ')),
+    ...labelled(page, 'cluster', cluster),
     ...labelled(page, 'reason', `${reason}${who.length === 0 ? '' : ` (${who.join(', ')})`}`),
   ]
 }

@@ -1,7 +1,7 @@
 import type { LoadedConfig, Settings } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import { isBuiltin } from '@restate-preflight/core/host'
-import type { PlannedCollector, Waiver } from '@restate-preflight/engine'
+import { type PlannedCollector, selectCluster, type Waiver } from '@restate-preflight/engine'
 import { trackCustomChecks, type TrackedChecks } from '../../plugins/custom-notes.ts'
 import { customChecksIn, enforcesCustomChecks } from '../../plugins/custom-plugins.ts'
 import { prepare, waiversOf } from '../../plugins/prepare.ts'
@@ -50,12 +50,13 @@ const load = async (
   const { plugins, collectors } = prepared
   const { checks, noted, shorten } = trackCustomChecks(prepared)
   const custom = new Set(customChecksIn(plugins))
+  // A removal only runs checks of the step, which cannot be waived.
+  const waivers = isRemoval ? undefined : await waiversOf(loaded, settings, plugins)
   return {
     checks: checks.filter(({ check }) => custom.has(check)),
     noted,
     shorten,
     collectors,
-    // A removal only runs checks of the step, which cannot be waived.
-    waivers: isRemoval ? [] : ((await waiversOf(loaded, settings, plugins))?.waivers ?? []),
+    waivers: waivers === undefined ? [] : selectCluster(waivers, settings).waivers,
   }
 }

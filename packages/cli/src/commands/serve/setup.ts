@@ -12,6 +12,7 @@ import type { WatchedCluster, Schedule, Setup } from '@restate-preflight/server'
 import { facts } from '@restate-preflight/core'
 import type { Judging } from '../../check/judging.ts'
 import { prepare, type Prepared, waiversOf } from '../../plugins/prepare.ts'
+import { sharePlans } from '../../plugins/shared-plans.ts'
 import { checkPage } from '../../help/check-page.ts'
 import { completerOf, scheduleOf } from './schedule.ts'
 import { addressInKubernetes } from '../../connect/gateway.ts'
@@ -45,19 +46,16 @@ export const setupOf = async (input: SetupInput): Promise<Setup> => {
     flags['admin-url'] !== undefined ||
     flags.environment !== undefined ||
     names.length === 0
-  // Only the connection differs between the clusters.
-  const plans = new Map<string, Prepared>()
-  const preparedFor = async (own: Settings): Promise<Prepared> => {
-    const known = plans.get(own.profile)
-    if (known !== undefined) return known
+  let plugins: Prepared['plugins'] = []
+  const preparedFor = sharePlans(loaded, async (own): Promise<Prepared> => {
     // The member reads include the metrics, but the other checks of metrics would change the result of /health.
     const affordable = ['health/snapshots-recent']
     const prepared = await prepare(loaded, own, { read: [facts.memberReads], affordable })
     // Later errors in this file only affect single checks.
     await waiversOf(loaded, own, prepared.plugins)
-    plans.set(own.profile, prepared)
+    plugins = prepared.plugins
     return prepared
-  }
+  })
   const watchedClusterOf = async (cluster: string | undefined): Promise<WatchedCluster> => {
     const common = settingsOf(cluster)
     const configured =
@@ -92,7 +90,6 @@ export const setupOf = async (input: SetupInput): Promise<Setup> => {
   }
   const clusters: WatchedCluster[] = []
   for (const name of isOne ? [flags.cluster] : names) clusters.push(await watchedClusterOf(name))
-  const plugins = [...plans.values()].flatMap((plan) => plan.plugins)
   return { clusters, settings, explain: (check) => checkPage(plugins, check) }
 }
 

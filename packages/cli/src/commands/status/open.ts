@@ -18,7 +18,12 @@ import { openSource } from '../../connect/source.ts'
 import { judgingOf } from '../../check/judging.ts'
 import type { StatusChecks } from './checks.ts'
 
-export interface StatusContext extends StatusChecks {
+/** A cluster with its checks. */
+export interface StatusTarget extends StatusChecks {
+  readonly settings: Settings
+}
+
+export interface StatusContext {
   readonly tool: { readonly name: string; readonly version: string }
   /** Whether to read the metadata store as seen by each node. */
   readonly withStore: boolean
@@ -36,32 +41,32 @@ export interface OpenStatus<Status> extends AsyncDisposable {
  * @throws PreflightError RP1001, RP1008, or RP1201 to RP1204.
  */
 export const openOne = async (
-  settings: Settings,
+  target: StatusTarget,
   file: string | undefined,
   context: StatusContext,
 ): Promise<OpenStatus<StatusReport>> => {
-  const source = await openSource(settings, file, context.progress, context.prepared.collectors)
+  const source = await openSource(target.settings, file, context.progress, target.prepared.collectors)
   return {
-    read: () => readStatus(source, settings, context),
+    read: () => readStatus(source, target, context),
     [Symbol.asyncDispose]: () => source[Symbol.asyncDispose](),
   }
 }
 
 /** Several clusters. They are read in parallel. */
 export const openAll = async (
-  clusters: readonly Settings[],
+  clusters: readonly StatusTarget[],
   context: StatusContext,
 ): Promise<OpenStatus<AllClustersStatus>> => {
   const opened = await Promise.all(
-    clusters.map(async (settings) => ({
-      settings,
-      source: await openOrExplain(settings, context.prepared.collectors),
+    clusters.map(async (target) => ({
+      target,
+      source: await openOrExplain(target.settings, target.prepared.collectors),
     })),
   )
   return {
     read: async () => {
-      const reports = await inParallel(opened, context.progress, ({ settings, source }) =>
-        readStatus(source, settings, context),
+      const reports = await inParallel(opened, context.progress, ({ target, source }) =>
+        readStatus(source, target, context),
       )
       return allClustersStatus(reports, abortCause(context.signal))
     },
@@ -73,10 +78,10 @@ export const openAll = async (
 
 const readStatus = (
   source: SnapshotSource,
-  settings: Settings,
+  { settings, prepared, waivers }: StatusTarget,
   context: StatusContext,
 ): Promise<StatusReport> => {
-  const { prepared, waivers, tool, withStore, signal } = context
+  const { tool, withStore, signal } = context
   return runStatus({
     ...judgingOf(settings, prepared, waivers, tool),
     source,

@@ -14,7 +14,8 @@ import { endOfWatch } from '../metadata/metadata-flags.ts'
 import { parseOutputs, watchesAsJson } from '../../output/outputs.ts'
 import { withDefaultTimeouts } from '../../connect/default-timeouts.ts'
 import { prepareStatus } from './checks.ts'
-import { openAll, openOne } from './open.ts'
+import { openAll, openOne, type StatusTarget } from './open.ts'
+import { sharePlans } from '../../plugins/shared-plans.ts'
 import { standardStreams, type StreamTraits } from '../../output/streams.ts'
 import { withLocalNode } from '../../connect/with-nodes.ts'
 
@@ -66,13 +67,17 @@ export default class Status extends PreflightCommand {
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
     const intervalMs =
       durationOf('interval', flags.interval, '2s') ?? intervals[flags.metadata ? 'withMetrics' : 'usual']
-    const checks = await prepareStatus(loaded, settings, standardStreams(flags['no-color']).stderr)
-    using run = startRun(flags, settings, { prepared: checks.prepared, isSilent: flags.watch, settingsOf })
+    const { stderr } = standardStreams(flags['no-color'])
+    const prepareChecks = sharePlans(loaded, (own) => prepareStatus(loaded, own, stderr))
+    const targets: StatusTarget[] = []
+    for (const own of flags.all ? configuredClusters(loaded).map(settingsOf) : [settings])
+      targets.push({ settings: own, ...(await prepareChecks(own)) })
+    using run = startRun(flags, settings, { prepared: null, isSilent: flags.watch, settingsOf })
     const { streams, signal, progress } = run
-    const context = { ...checks, tool: this.tool, withStore: flags.metadata, signal, progress }
+    const context = { tool: this.tool, withStore: flags.metadata, signal, progress }
     await using clusters = flags.all
-      ? await openAll(configuredClusters(loaded).map(settingsOf), context)
-      : await openOne(settings, flags.from, context)
+      ? await openAll(targets, context)
+      : await openOne({ settings, ...(await prepareChecks(settings)) }, flags.from, context)
     const { allStatusPretty, statusPretty } = await import('@restate-preflight/reporters')
     const pretty = (status: StatusReport | AllClustersStatus, style: StreamTraits) => {
       const options = {

@@ -24,16 +24,17 @@ export const findingOf = ({ findings }: Report, word: string): Finding => {
 
 const maxNamed = 5
 
-/** The fields of a waiver for a finding: its fingerprint, the accepted severity and magnitude, and the cluster. */
-export const fieldsOf = (
-  { fingerprint, severity, magnitude, note }: Finding,
-  { cluster }: Report,
-): Readonly<Record<string, unknown>> => ({
+/** The fields of a waiver for a finding: its fingerprint, and the accepted severity and magnitude. */
+export const fieldsOf = ({
+  fingerprint,
+  severity,
+  magnitude,
+  note,
+}: Finding): Readonly<Record<string, unknown>> => ({
   fingerprint,
   // Informational findings do not count. If the severity is from consequences, it would also accept later outages.
   ...(severity === 'info' || note !== null ? {} : { severity }),
   maxMagnitude: magnitude,
-  ...(cluster.fingerprint === null ? {} : { cluster: cluster.fingerprint }),
 })
 
 /** What a user may not expect of the waiver for a finding. `acceptedSeverity` is the value of `--severity`. */

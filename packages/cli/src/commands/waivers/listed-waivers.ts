@@ -1,4 +1,10 @@
-import { useByClock, type Report, type WaiversReport, type WaiverSet } from '@restate-preflight/engine'
+import {
+  describeOtherCluster,
+  useByClock,
+  type Report,
+  type WaiversReport,
+  type WaiverSet,
+} from '@restate-preflight/engine'
 import type { Instant } from '@restate-preflight/core/model'
 
 /**
@@ -11,10 +17,22 @@ export const listedWaivers = (
 ): WaiversReport => ({
   file,
   entries: waivers.map((waiver) => {
-    const { id, check, reason, owner, ticket, severity, maxMagnitude, expiresAt } = waiver
+    const { id, check, cluster, reason, owner, ticket, severity, maxMagnitude, expiresAt } = waiver
     const byClock = useByClock(waiver, now)
     const reported = report?.waivers?.entries.find((entry) => entry.id === id)
-    const fields = { id, check, reason, owner, ticket, severity, maxMagnitude, expiresAt }
+    const fields = {
+      id,
+      check,
+      ...(cluster !== null && { cluster }),
+      reason,
+      owner,
+      ticket,
+      severity,
+      maxMagnitude,
+      expiresAt,
+    }
+    if (waiver.isForSelectedCluster === false)
+      return { ...fields, state: 'elsewhere', because: describeOtherCluster(waiver), findings: [] }
     if (byClock.state === 'expired' || report === null)
       return { ...fields, state: byClock.state, because: byClock.because, findings: [] }
     if (reported === undefined)

@@ -2,21 +2,24 @@ import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
 import { type Finding, PreflightError } from '@restate-preflight/core'
 import { loadWaiverEditing } from '@restate-preflight/config'
-import { leftToAccept, type Report } from '@restate-preflight/engine'
+import { leftToAccept, selectCluster, type Report } from '@restate-preflight/engine'
 import { PreflightCommand } from '../../running/base-command.ts'
 import { checkIds } from '../../help/check-page.ts'
-import { acceptanceFlags, configFlags, repeatable } from '../../flags/flags.ts'
+import { acceptanceFlags, configFlags, connectionFlags, repeatable } from '../../flags/flags.ts'
 import { writeOutput } from '../../output/outputs.ts'
-import { prepare } from '../../plugins/prepare.ts'
+import { loadConfiguredPlugins } from '../../plugins/configured-plugins.ts'
 import { readReport } from '../../connect/source.ts'
 import { waiverExpiryOf } from './expiry.ts'
 import { fieldsOf, findingOf, notesOn } from './finding-of.ts'
 import { waiverFileOf } from '../../settings/waiver-file.ts'
+import { nameReportedCluster, nameSelectedCluster } from './waiver-cluster.ts'
 import { named } from './waiver-names.ts'
 
 export default class WaiverAdd extends PreflightCommand {
   static override summary = 'Accept a known finding for a limited time.'
-  static override description = `Adds an entry to the waiver file. A waived finding stays in the report but does not fail the gate. It counts again when it gets worse, or when the waiver expires.`
+  static override description = `Adds an entry to the waiver file. A waived finding stays in the report but does not fail the gate. It counts again when it gets worse, or when the waiver expires.
+
+The waiver only applies to the cluster of the report. Without --from, it applies to the cluster that check would read with the same flags.`
   static override examples = [
     {
       description: 'Accept one finding of a report',
@@ -29,9 +32,9 @@ export default class WaiverAdd extends PreflightCommand {
         '<%= config.bin %> waiver add --all --from report.json --for 30d --reason "before the clean-up"',
     },
     {
-      description: 'Accept a check for a node, without a report',
+      description: 'Accept a check for a node in staging, without a report',
       command:
-        '<%= config.bin %> waiver add --check health/node-alive --target node=N3 --for 14d --reason "in repair"',
+        '<%= config.bin %> waiver add --cluster staging --check health/node-alive --target node=N3 --for 14d --reason "in repair"',
     },
   ]
   static override args = {
@@ -42,7 +45,12 @@ export default class WaiverAdd extends PreflightCommand {
     }),
   }
   static override flags = {
-    config: configFlags.config,
+    ...configFlags,
+    address: connectionFlags.address,
+    namespace: connectionFlags.namespace,
+    'kube-context': connectionFlags['kube-context'],
+    'admin-url': connectionFlags['admin-url'],
+    environment: connectionFlags.environment,
     waivers: acceptanceFlags.waivers,
     from: Flags.string({ description: 'JSON report that contains the finding', helpValue: 'REPORT' }),
     all: Flags.boolean({ description: 'accept all counted findings of the report', dependsOn: ['from'] }),
@@ -89,16 +97,19 @@ export default class WaiverAdd extends PreflightCommand {
     const settings = this.settingsFrom(loaded, flags)
     const file = waiverFileOf(loaded, settings)
     const { readWaivers, withWaivers } = await loadWaiverEditing()
-    const { plugins } = await prepare(loaded, settings)
+    const plugins = await loadConfiguredPlugins(settings)
     const context = { checkIds: checkIds(plugins), nowMs: now.getTime() }
-    const { waivers } = readWaivers(file.text, file.label, context)
-    const { subjects, notes } = await subjectsOf(args.finding, flags, (report) =>
-      leftToAccept(report, waivers, now.toISOString()),
+    const report = flags.from === undefined ? undefined : await readReport(flags.from)
+    const scope = report ? nameReportedCluster(report, flags.cluster) : await nameSelectedCluster(settings)
+    const { waivers } = selectCluster(readWaivers(file.text, file.label, context), { ...settings, ...scope })
+    const { subjects, notes } = subjectsOf(args.finding, flags, report, (saved) =>
+      leftToAccept(saved, waivers, now.toISOString()),
     )
     if (subjects.length === 0) return this.log(`${flags.from}: no findings are left to accept.`)
     const taken = waivers.map(({ id }) => id)
     const entries = named(subjects, taken, flags.id).map(({ id, ...subject }) => ({
       id,
+      ...scope,
       ...subject,
       ...given('severity', flags.severity),
       ...given('maxMagnitude', flags['max-magnitude']),
@@ -109,7 +120,9 @@ export default class WaiverAdd extends PreflightCommand {
       ...given('ticket', flags.ticket),
     }))
     writeOutput(withWaivers(file.text, file.label, entries, context), file.path)
-    this.log(`${file.label}: added ${entries.map(({ id }) => id).join(', ')}, until ${expires}.`)
+    this.log(
+      `${file.label}: added ${entries.map(({ id }) => id).join(', ')}, only for the cluster ${scope.cluster}, until ${expires}.`,
+    )
     for (const note of notes) this.log(note)
   }
 }
@@ -129,17 +142,17 @@ interface Subjects {
 }
 
 /** What to accept: one finding of a report, all counted findings, or a check with targets. */
-const subjectsOf = async (
+const subjectsOf = (
   finding: string | undefined,
   { from, all, check, target, severity }: SubjectFlags,
+  report: Report | undefined,
   allOf: (report: Report) => readonly Finding[],
-): Promise<Subjects> => {
+): Subjects => {
   const ofReport = check === undefined && target === undefined
-  if (from !== undefined && ofReport && all !== (finding !== undefined)) {
-    const report = await readReport(from)
+  if (report !== undefined && ofReport && all !== (finding !== undefined)) {
     const findings = finding === undefined ? allOf(report) : [findingOf(report, finding)]
     return {
-      subjects: findings.map((one) => fieldsOf(one, report)),
+      subjects: findings.map(fieldsOf),
       notes: [...new Set(findings.flatMap((one) => notesOn(one, severity)))],
     }
   }

@@ -1,5 +1,6 @@
 import * as Flags from '@oclif/core/flags'
 import { loadWaiverEditing } from '@restate-preflight/config'
+import { selectCluster } from '@restate-preflight/engine'
 import { PreflightCommand } from '../../running/base-command.ts'
 import { acceptanceFlags, configFlags, outputFlags } from '../../flags/flags.ts'
 import { parseOutputs, writeReport } from '../../output/outputs.ts'
@@ -11,9 +12,9 @@ import { waiverFileOf } from '../../settings/waiver-file.ts'
 export default class WaiverList extends PreflightCommand {
   static override summary = 'List waivers and their state.'
   static override examples = ['<%= config.bin %> waiver list']
-  static override description = `A waiver is active, expiring (within 7 days) or expired. With the JSON report of a check that used these waivers, the list also shows which waivers are unused, outgrown (the finding got worse) or could not be evaluated.`
+  static override description = `A waiver is active, expiring (within 7 days) or expired. With the JSON report of a check that used these waivers, the list also shows which waivers are unused, outgrown (the finding got worse) or could not be evaluated. With --cluster, the waivers of the other configured clusters are marked.`
   static override flags = {
-    config: configFlags.config,
+    ...configFlags,
     waivers: acceptanceFlags.waivers,
     from: Flags.string({ description: 'show their state in this JSON report', helpValue: 'REPORT' }),
     output: outputFlags.output,
@@ -24,15 +25,17 @@ export default class WaiverList extends PreflightCommand {
     const { flags } = await this.parse(WaiverList)
     const loaded = await this.readConfig(flags)
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
-    const file = waiverFileOf(loaded, this.settingsFrom(loaded, flags))
+    const settings = this.settingsFrom(loaded, flags)
+    const file = waiverFileOf(loaded, settings)
     const { readWaivers } = await loadWaiverEditing()
     const now = new Date()
-    const { waivers } = readWaivers(file.text, file.label, {
+    const all = readWaivers(file.text, file.label, {
       checkIds: null,
       nowMs: now.getTime(),
     })
     const report = flags.from === undefined ? null : await readReport(flags.from)
-    const listed = listedWaivers({ file: file.label, waivers }, report, now.toISOString())
+    const waivers = flags.cluster === undefined ? all : selectCluster(all, settings)
+    const listed = listedWaivers(waivers, report, now.toISOString())
     const { waiversPretty } = await import('@restate-preflight/reporters')
     writeReport(outputs, standardStreams(flags['no-color']).stdout, listed, waiversPretty)
   }
