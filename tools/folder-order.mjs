@@ -13,7 +13,7 @@ const folderOrder = {
   'packages/config':
     'mistake.ts position file config-search.ts layers.ts duration.ts label.ts listen.ts namespace.ts parse-text.ts profiles.ts schedules validation * waivers',
   'packages/core':
-    'words steps model error input facts snapshot versions checks metadata cluster members calls settings what-if advice outages evaluate lifecycle page *',
+    'words secrets steps model error input facts snapshot versions checks metadata cluster members calls settings what-if advice outages evaluate lifecycle page *',
   'packages/deployments': '* rollback replay can-i verify',
   'packages/engine':
     '* calls redact select judge waive report drive plugins collect run compare wait show-calls parts.ts',

@@ -22,6 +22,7 @@ const cluster = resources.use(await startCluster({ driver: 'processes', nodes: 1
 await cluster.provision({ partitions: 1 })
 await cluster.waitUntilServing({ settled: false })
 export const { adminUrl, ingressUrl } = cluster.node('n1')
+export const { addresses } = cluster
 export const developer = developerAt(cluster.node('n1'))
 
 export type Handler = (context: Context, item: number) => Promise<unknown>

@@ -18,6 +18,13 @@ describe('can-i configure', () => {
     expect(stdout).toContain('Did you mean default-num-partitions?')
   })
 
+  it('does not run the NODE_OPTIONS of a file that it examines', async () => {
+    await saved('preload.cjs', "console.log('preloaded')")
+    const env = await saved('options.env', 'NODE_OPTIONS="--require ./preload.cjs"\nRESTATE_NODE_NAME=n1')
+    const outcome = await preflight(['can-i', 'configure', '--extra-file', env, '--server', server])
+    expect(outcome).toMatchObject({ exitCode: 0, stdout: expect.not.stringContaining('preloaded') })
+  })
+
   it('names what the server refuses and ignores, without secrets', async () => {
     const toml = await saved(
       'mistakes.toml',
@@ -32,7 +39,7 @@ describe('can-i configure', () => {
       ].join('\r\n'),
     )
     const env = await saved('mistakes.env', 'export RESTATE_WORKER_INVOKER_ABORT_TIMEOUT="5m"\r\n')
-    const outcome = await preflight(['can-i', 'configure', toml, '--env-file', env, '--server', server])
+    const outcome = await preflight(['can-i', 'configure', toml, '--extra-file', env, '--server', server])
     expect(outcome).toMatchObject({ exitCode: 5, stderr: '' })
     expect(outcome.stdout.split('\n')).toEqual([
       `✗ No: Restate ${defaultVersion} would not start. It refuses 1 of 5 settings, and ignores 4.`,

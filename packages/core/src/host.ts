@@ -22,6 +22,7 @@ export {
 } from './checks/pod-steps.ts'
 export { noteOnAlikeSteps, noteOnPreviousCode } from './calls/other-code.ts'
 export { selectionArguments } from './calls/selection-arguments.ts'
+export { addressArgument, addressQuery, stepsToFindAddress } from './advice/whole-address.ts'
 export { registerAgain, whenToStayAt } from './advice/replace-code.ts'
 export { askToRollBack, callsOfRollback, noteOnWaits, type SeenCalls } from './advice/rollback-steps.ts'
 export { shellWord } from './steps/shell-word.ts'
@@ -255,6 +256,7 @@ export {
   unencodedPasswordText,
   withoutCredentials,
 } from './words/without-credentials.ts'
+export { isMasked, mask, maskAddress, maskText, maskTexts } from './secrets/mask-text.ts'
 export { instantOf, minuteOf, secondOf } from './model/instant.ts'
 export { capitalized } from './words/words.ts'
 export { whyTooOld } from './versions/too-old.ts'

@@ -1,4 +1,5 @@
 import { type ErrorCode, PreflightError } from '@restate-preflight/core'
+import { maskText } from '@restate-preflight/core/host'
 import { type ApiRequest, permissionOf } from './api-request.ts'
 
 /** The API of Kubernetes answered with an error. */
@@ -31,7 +32,7 @@ const described = (request: ApiRequest, status: number, reason: string): readonl
 const reasonIn = (body: string): string | undefined => {
   try {
     const { message } = JSON.parse(body) as { readonly message?: unknown }
-    return typeof message === 'string' && message !== '' ? message : undefined
+    return typeof message === 'string' && message !== '' ? maskText(message) : undefined
   } catch {
     return undefined
   }

@@ -10,7 +10,7 @@ export const configureFlags = {
     helpValue: 'COMMAND',
     helpGroup,
   }),
-  'env-file': Flags.string({
+  'extra-file': Flags.string({
     char: 'e',
     ...repeatable,
     description: 'for configure: a file with RESTATE_* variables, or an override; may be repeated',

@@ -1,6 +1,6 @@
 /** Looks up calls by their IDs, so the memory of these queries does not grow with the number of stored calls. */
 import { PreflightError } from '@restate-preflight/core'
-import { type DescribedCall, handlerKey, sqlText } from '@restate-preflight/core/host'
+import { type DescribedCall, handlerKey, maskTexts, sqlText } from '@restate-preflight/core/host'
 import type { FailingCalls } from '@restate-preflight/core/model'
 import { errorText } from './error-text.ts'
 import { type FailingRow, isFailing, unescaped } from './failures.ts'
@@ -79,7 +79,7 @@ export const describedCalls = async (
         last_value(left(regexp_match(event_json, '"error_message":"((?:[^"\\\\]|\\\\.)*)')[1], 1000) ORDER BY appended_at) AS reason
       FROM sys_journal_events WHERE id IN (${listOf(ids)}) AND strpos(event_json, '"error_message"') > 0 GROUP BY 1
     ) ON owner = id AND entry + 1 >= journal_size`)
-  return rows.map((row) => ({ ...row, reason: row.reason && errorText(unescaped(row.reason)) }))
+  return rows.map((row) => ({ ...maskTexts(row), reason: row.reason && errorText(unescaped(row.reason)) }))
 }
 
 const listOf = (texts: readonly string[]): string => texts.map(sqlText).join(', ')

@@ -1,3 +1,4 @@
+import { maskTexts } from '@restate-preflight/core/host'
 import type { CodeOptions } from '@restate-preflight/core/model'
 
 /** The settings of a service or a handler in the Admin API. */
@@ -37,9 +38,9 @@ export const codeOptionsOf = ({
     onMaxAttempts: (['pause', 'kill'] as const).find((one) => one === raw?.on_max_attempts?.toLowerCase()),
   })
   return onlySet({
-    documentation,
+    documentation: maskTexts(documentation),
     enableLazyState: enable_lazy_state,
-    preloadedKeys: preload === 'All' ? null : preload?.Partial,
+    preloadedKeys: preload === 'All' ? null : maskTexts(preload?.Partial),
     retryPolicy: Object.keys(policy).length === 0 ? null : policy,
   })
 }

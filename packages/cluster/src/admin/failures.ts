@@ -1,5 +1,5 @@
 import { compareText } from '@restate-preflight/core'
-import { countOf, freshSeconds, handlerKey } from '@restate-preflight/core/host'
+import { countOf, freshSeconds, handlerKey, maskAddress } from '@restate-preflight/core/host'
 import type { CallState, Deployment, DeploymentFailure, FailingCalls } from '@restate-preflight/core/model'
 import { type CountRow, type HandlerRow, secondsOf, successesBy } from './counts.ts'
 import { errorText } from './error-text.ts'
@@ -189,11 +189,10 @@ export const earlierDeployment = (row: FailingRow, all: readonly Deployment[]): 
     return wasMoved ? (first?.id ?? null) : undefined
   }
   // An attempt to connect can begin before a registration, and fail after it.
-  const named = errorText(messageOf(row) ?? '').replace('***@', '')
+  const named = maskAddress(/error when calling '(\S*)'/.exec(messageOf(row) ?? '')?.[1] ?? '')
   const used =
     id === undefined
-      ? (own.findLast(({ address }) => named.includes(`error when calling '${address}'`)) ??
-        latestAt(utcMs(attempted)))
+      ? (own.findLast(({ address }) => address === named) ?? latestAt(utcMs(attempted)))
       : own.find((one) => one.id === id)
   return used === own.at(-1) ? undefined : (used?.id ?? null)
 }

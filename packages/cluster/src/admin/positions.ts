@@ -5,7 +5,7 @@
 
 import { PreflightError } from '@restate-preflight/core'
 import { hasAbility } from '@restate-preflight/core/helpers'
-import { freshSeconds, handlerKey, isOpen, sqlText } from '@restate-preflight/core/host'
+import { freshSeconds, handlerKey, isOpen, maskText, sqlText } from '@restate-preflight/core/host'
 import type { CallGroup, CallPosition, InvocationStatus } from '@restate-preflight/core/model'
 import type { Query } from './query-budget.ts'
 
@@ -107,7 +107,7 @@ const waitsForKey = ({ status, key, blocked_on: resource = 'lock' }: CallRow): b
   status === 'inboxed' && key !== undefined && resource === 'lock'
 
 const named = (kind: CallPosition['kind'], name: string | null | undefined): CallPosition =>
-  name ? { kind, name: name.slice(0, 100).toWellFormed() } : { kind }
+  name ? { kind, name: maskText(name).slice(0, 100).toWellFormed() } : { kind }
 
 const positionIn = (row: CallRow, key: KeyRow | undefined): CallPosition => {
   const { status, blocked_on: resource = 'lock' } = row

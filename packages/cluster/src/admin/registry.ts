@@ -1,7 +1,6 @@
 import { compareText } from '@restate-preflight/core'
-import { instantOf, isRecord } from '@restate-preflight/core/host'
+import { instantOf, isRecord, mask, maskAddress, maskText } from '@restate-preflight/core/host'
 import type { Deployment, Handler, Service, Subscription } from '@restate-preflight/core/model'
-import { mask, maskText } from '@restate-preflight/wire'
 import { base62Digits } from '../probes/invocation-id.ts'
 import { codeOptionsOf, onlySet, type RawOptions } from './code-options.ts'
 
@@ -43,7 +42,7 @@ export const deploymentsIn = (body: unknown): readonly Deployment[] =>
     .map((raw): Deployment => ({
       id: raw.id,
       kind: raw.uri === undefined ? 'lambda' : 'http',
-      address: raw.uri?.replace(/(?<=:\/\/)[^/]*@/, '').replace(/[?#].*/s, '') ?? raw.arn ?? '',
+      address: maskAddress(raw.uri ?? raw.arn ?? ''),
       createdAt: new Date(raw.created_at).toISOString(),
       minProtocol: raw.min_protocol_version,
       maxProtocol: raw.max_protocol_version,
@@ -67,8 +66,10 @@ export const optionsOf = (
   const flags = [
     ...(raw.http_version === 'HTTP/1.1' ? ['--use-http1.1'] : []),
     ...(token === undefined ? [] : ['--gcp-id-token']),
-    ...Object.entries(valued).flatMap(([name, value]) => (value == null ? [] : `--${name}=${value}`)),
-    ...Object.entries(metadataOf(raw).metadata ?? {}).map(metadataFlag),
+    ...Object.entries(valued).flatMap(([name, value]) =>
+      value == null ? [] : `--${maskOption(name, value)}`,
+    ),
+    ...listMetadata(raw.metadata).map(([name, value]) => `--metadata=${maskOption(name, value)}`),
   ]
   const headerNames = Object.keys(raw.additional_headers ?? {}).sort(compareText)
   return {
@@ -79,9 +80,9 @@ export const optionsOf = (
 }
 
 /** A value with credentials is hidden completely, because a part of it must not be registered again. */
-const metadataFlag = ([name, value]: readonly [string, string]): string => {
+const maskOption = (name: string, value: string): string => {
   const pair = `${name}=${value}`
-  return `--metadata=${maskText(pair) === pair ? pair : `${name}=${mask}`}`
+  return maskText(pair) === pair ? pair : `${name}=${mask}`
 }
 
 /** The services in the body of `GET /services`, by name. Throws a TypeError for another body. */
@@ -118,14 +119,20 @@ export const registeredServicesIn = (body: unknown): readonly Service[] =>
     }))
     .sort(byName)
 
-/** The metadata of a service or handler in the Admin API or in a manifest, unless it is empty. */
+/** The metadata of a service or handler in the Admin API or in a manifest, without secrets, unless it is empty. */
 export const metadataOf = ({ metadata }: { readonly metadata?: unknown }): Pick<Service, 'metadata'> => {
-  const entries = Object.entries(isRecord(metadata) ? metadata : {})
-    .filter((entry): entry is [string, string] => typeof entry[1] === 'string')
-    // Restate lists them in random order.
-    .sort(([a], [b]) => compareText(a, b))
+  const entries = listMetadata(metadata).map(([name, value]): readonly [string, string] => {
+    const isSecretName = maskText(`${name}=x`).endsWith(mask)
+    return [name, isSecretName ? mask : maskText(value)]
+  })
   return entries.length === 0 ? {} : { metadata: Object.fromEntries(entries) }
 }
+
+/** Sorted, because Restate lists them in random order. */
+const listMetadata = (metadata: unknown): readonly (readonly [string, string])[] =>
+  Object.entries(isRecord(metadata) ? metadata : {})
+    .filter((entry): entry is [string, string] => typeof entry[1] === 'string')
+    .sort(([a], [b]) => compareText(a, b))
 
 const serviceKinds = new Map<string, Service['kind']>([
   ['VirtualObject', 'virtual-object'],

@@ -11,6 +11,7 @@ import {
 } from '@restate-preflight/core'
 import {
   lifecycleOf,
+  maskTexts,
   serviceFacts,
   stoppedPartitions,
   storedCalls,
@@ -136,7 +137,9 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
     })
     const factOf = async (name: FactName): Promise<Fact<unknown>> => {
       try {
-        const value = await (await reads)[name]()
+        const read = await (await reads)[name]()
+        // Later requests go to the address of the Admin API, which the user has given.
+        const value = name === 'adminApi' ? read : maskTexts(read)
         return { status: 'collected', value, node: null, readAt: now().toISOString() }
       } catch (error) {
         return unavailable(name, error)

@@ -1,7 +1,6 @@
+import { mask, maskText } from '@restate-preflight/core/host'
 import type { Json } from '@restate-preflight/core/model'
 import { redactSchemaRegistry } from '@restate-preflight/wire'
-
-const mask = '***'
 
 /**
  * Removes secrets from a value: fields that the collector declares as secret, values of sent headers, and texts that look like
@@ -66,7 +65,7 @@ const time = /^\d{4}-\d\d-\d\d(T[\d:.]+(Z|[+-][\d:]+)?)?$/
 
 /** The same for a text. */
 export const redactText = (text: string, sent: Iterable<string>): string =>
-  redactSchemaRegistry(withoutSent(text, [], sent)) as string
+  maskText(withoutSent(text, [], sent) as string)
 
 /** Removes secrets from a text. The longest come first, so that no part of one remains. */
 const without = (text: string, secrets: readonly string[]): string =>

@@ -1,11 +1,17 @@
 import { PreflightError } from '@restate-preflight/core'
-import { hasUnencodedPassword, unencodedPasswordText, withoutCredentials } from '@restate-preflight/core/host'
+import {
+  hasUnencodedPassword,
+  maskAddress,
+  maskText,
+  unencodedPasswordText,
+  withoutCredentials,
+} from '@restate-preflight/core/host'
 
 /** An endpoint, with the options that it will be registered with. */
 export interface Candidate {
   /** A URL or an ARN, as `parseDeploymentAddress` returns it. It can contain secrets. */
   readonly address: string
-  /** The address without credentials and query. */
+  /** The address without secrets. */
   readonly shown: string
   /** Headers that Restate sends to the endpoint. They can contain secrets. */
   readonly headers?: Readonly<Record<string, string>> | undefined
@@ -39,11 +45,11 @@ export const parseDeploymentAddress = (text: string): Pick<Candidate, 'address' 
   if (url === null) throw invalid(written, 'it is not a URL')
   if (url.protocol !== 'http:' && url.protocol !== 'https:')
     throw invalid(written, 'it must start with http://, https:// or arn:')
-  return { address, shown: address.replace(/[?#].*/s, '').replace(/(?<=:\/\/)[^/]*@/, '') }
+  return { address, shown: maskAddress(address) }
 }
 
 const invalid = (text: string, reason: string): PreflightError => {
-  const shown = withoutCredentials(text).replace(/[?#].*/s, '')
+  const shown = maskText(withoutCredentials(text).replace(/[?#].*/s, ''))
   return new PreflightError('RP1050', `Invalid deployment address "${shown}": ${reason}.`, { target: shown })
 }
 
@@ -51,9 +57,10 @@ const invalid = (text: string, reason: string): PreflightError => {
 export const withoutSecrets = (text: string, { address, headers = {} }: Candidate, token = ''): string => {
   const { password = '', search = '' } = URL.parse(address) ?? {}
   const values = Object.values(headers).flatMap((value) => [value, value.replace(/^\w+ /, '')])
-  return [token, password, search.slice(1), ...values]
+  const withoutSent = [token, password, search.slice(1), ...values]
     .filter((secret) => secret.length >= minSecretLength)
     .reduce((hidden, secret) => hidden.replaceAll(secret, '***'), text)
+  return maskText(withoutSent)
 }
 
 /** Hiding a value such as `1` would only damage the text. */

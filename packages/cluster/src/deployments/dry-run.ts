@@ -23,7 +23,7 @@ export const dryRun = async (
   const hidden = (text: string) => withoutSecrets(text, candidate, endpoint.token)
   const refusal = refusalIn(reply, hidden)
   if (refusal !== null) return refusal
-  const shown = reply.status < 300 ? reply : { ...reply, text: hidden(reply.text) }
+  const shown = reply.status < 300 ? reply : { ...reply, text: hideMessage(reply.text, hidden) }
   const body = jsonOf(shown, `POST ${endpoint.url}/deployments (dry run)`, endpoint) as RawRegistered
   return reply.status === 201
     ? { kind: 'new', manifest: discoveredIn(body) }
@@ -72,6 +72,12 @@ const refusalIn = ({ status, text }: AdminReply, hidden: (text: string) => strin
     code: typeof code === 'string' ? code : null,
     message: reason.slice(0, 400).replace(/[. ]+$/, ''),
   }
+}
+
+/** Only the message of a failed response is shown. Masking the whole body could break its JSON. */
+const hideMessage = (text: string, hidden: (text: string) => string): string => {
+  const { message } = errorIn(text)
+  return typeof message === 'string' ? JSON.stringify({ message: hidden(message) }) : ''
 }
 
 const errorIn = (text: string): Readonly<Record<string, unknown>> => {

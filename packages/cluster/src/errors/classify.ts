@@ -1,4 +1,5 @@
 import { errorRecord, type ErrorCode, type ErrorRecord } from '@restate-preflight/core'
+import { maskText } from '@restate-preflight/core/host'
 import { plainAddress } from '@restate-preflight/core/model'
 import {
   innermost,
@@ -31,7 +32,8 @@ export interface CallFailure {
 export const noContentType = 'no content type'
 
 /** Maps a failed call to an error of the catalogue. Pure. */
-export const classifyCall = (failure: CallFailure): ErrorRecord => {
+export const classifyCall = (raw: CallFailure): ErrorRecord => {
+  const failure = { ...raw, details: maskText(raw.details) }
   const { code, target, message } = meaningOf(failure)
   const name = statusNames[failure.status] ?? String(failure.status)
   const peer = peerIn(failure.details)

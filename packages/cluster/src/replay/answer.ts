@@ -1,4 +1,4 @@
-import type { ErrorWords, ReplayAnswer } from '@restate-preflight/core/host'
+import { type ErrorWords, maskText, type ReplayAnswer } from '@restate-preflight/core/host'
 import { serviceMessages } from '@restate-preflight/wire'
 import { controlTypes, type Frame, framesIn, stepKinds } from './frames.ts'
 
@@ -43,7 +43,7 @@ const errorIn = (bytes: Frame['body'], words: ErrorWords): ReplayAnswer => {
   return {
     kind: 'differs',
     index,
-    now: { kind, name: error.relatedCommandName || null },
+    now: { kind, name: maskText(error.relatedCommandName ?? '') || null },
     fields: knownFields.filter((field) => message.includes(`\n   ${field}: `)),
     isFailure: status !== undefined,
     ...(Number(status) === timedOut && { isTimeout: true }),

@@ -1,4 +1,4 @@
-import type { Journal, JournalRead, JournalStep } from '@restate-preflight/core/host'
+import { type Journal, type JournalRead, type JournalStep, maskText } from '@restate-preflight/core/host'
 import { serviceMessages } from '@restate-preflight/wire'
 import { entryTypes, type Frame, stepKinds } from './frames.ts'
 
@@ -51,7 +51,7 @@ const stepOf = ({ type, body }: Frame): readonly JournalStep[] => {
   const kind = stepKinds.get(type)
   if (kind === undefined) return []
   if (kind !== 'call' && kind !== 'send')
-    return [{ kind, name: serviceMessages.namedCommand.decode(body).name || null }]
+    return [{ kind, name: maskText(serviceMessages.namedCommand.decode(body).name) || null }]
   const { serviceName, handlerName } = serviceMessages.callCommand.decode(body)
   return [{ kind, name: `${serviceName}/${handlerName}` }]
 }

@@ -1,4 +1,5 @@
 import { errorRecord } from '@restate-preflight/core'
+import { maskText } from '@restate-preflight/core/host'
 import { decodeRows, queryColumns, queryLimits, rpcs, type QueryName } from '@restate-preflight/wire'
 import { callStreaming, type CallLimits, type CallOutcome } from './call.ts'
 import type { Connection } from './connection.ts'
@@ -44,7 +45,10 @@ export const askQuery = async (
     return { ok: false, error: errorRecord('RP5002', { target: url, message, layers }) }
   }
   const warnings = outcome.value.flatMap((response) =>
-    response.warnings.map(({ nodeId, message }): QueryWarning => ({ node: nodeId, message })),
+    response.warnings.map(({ nodeId, message }): QueryWarning => ({
+      node: nodeId,
+      message: maskText(message),
+    })),
   )
   return { ok: true, value: { rows: decoded.rows, warnings } }
 }

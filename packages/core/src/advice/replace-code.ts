@@ -7,6 +7,7 @@ import type { ActionText } from '../steps/action.ts'
 import { type Command, restate } from '../steps/command.ts'
 import { operatorResourceOf } from '../error/operator.ts'
 import { noteOnChangedSteps } from '../calls/other-code.ts'
+import { addressArgument } from './whole-address.ts'
 
 /** What is known about a release that does not work. */
 export interface BrokenRelease {
@@ -33,7 +34,7 @@ export const stepToReplaceCode = ({ address, hasWorked, isFixed, previous }: Bro
   if (isFixed === true)
     return {
       text: `${whenToStayAt(address, hasWorked)} Unless it registers itself, register it, and add any other flags that it needs:`,
-      command: registerAgain(address),
+      command: registerAgain(addressArgument(address)),
     }
   const named = hasWorked && previous !== undefined ? `the code of ${previous}` : code
   const elsewhere = `${begin} run ${named} at a new address, and register it`

@@ -12,6 +12,7 @@ import { type Command, preflight } from '../steps/command.ts'
 import { noteOnPreviousCode } from '../calls/other-code.ts'
 import { registerAgain, stepToReplaceCode } from './replace-code.ts'
 import type { RepairedHandler, Rollback } from './rollback.ts'
+import { addressArgument, stepsToFindAddress } from './whole-address.ts'
 
 /** The steps after which new calls reach the previous code. */
 export const stepsToGoBack = ({
@@ -31,13 +32,20 @@ export const stepsToGoBack = ({
     const first = draftOf(stepToReplaceCode({ ...release, ...(way !== 'any-address' && { isFixed: false }) }))
     return [
       { ...first, text: [...noteOnPreviousCode({ hasWorked, stateful }), first.text].join(' ') },
-      ...(way === 'same-address' ? [stepToReplaceCode({ ...release, isFixed: true })] : []),
+      ...(way === 'same-address'
+        ? [...stepsToFindAddress(from), stepToReplaceCode({ ...release, isFixed: true })]
+        : []),
       ...notes,
     ].map(draftOf)
   }
   const { address, flags = [], headerNames = [] } = to
-  const args = [address, ...flags, ...headerNames.map((name) => `--extra-header=${name}=<VALUE>`)]
+  const args = [
+    addressArgument(address),
+    ...flags,
+    ...headerNames.map((name) => `--extra-header=${name}=<VALUE>`),
+  ]
   return [
+    ...stepsToFindAddress(to),
     {
       text: `To roll back, ${previous} must understand new input${stateful.length === 0 ? '' : ' and state'}. Ask first:`,
       command: askToRollBack(...args),

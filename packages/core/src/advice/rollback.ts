@@ -96,7 +96,7 @@ export const planRollback = (question: RollbackQuestion): Rollback => {
       ...notes,
       ...hidden.map(
         (flag) =>
-          `Metadata that may be a secret is only kept if you add it to the registration: ${flag.replace(/\*{3}$/, 'VALUE')}`,
+          `${flag.startsWith('--metadata=') ? 'Metadata' : 'An option'} that may be a secret is only kept if you add it to the registration: ${flag.replace(/\*{3}$/, 'VALUE')}`,
       ),
       ...(added.length === 0
         ? []

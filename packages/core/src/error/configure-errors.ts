@@ -15,7 +15,7 @@ export const configureErrors = {
     title: 'settings not readable',
     meaning: 'A file with settings for Restate could not be read, or its form was not understood.',
     fix: [
-      'Check the path. Give a TOML file, a Compose file, Helm values, Kubernetes manifests or a systemd unit as the argument, and a file of NAME=VALUE lines with --env-file.',
+      'Check the path. Give a TOML file, a Compose file, Helm values, Kubernetes manifests or a systemd unit as the argument, and a file of NAME=VALUE lines with --extra-file.',
     ],
   },
 } as const satisfies Readonly<Record<`RP${number}`, ErrorDefinition>>

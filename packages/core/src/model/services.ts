@@ -13,7 +13,7 @@ export interface AdminApi {
 export interface Deployment {
   readonly id: string
   readonly kind: 'http' | 'lambda'
-  /** The URI without credentials and query, or the ARN of an AWS Lambda function. */
+  /** The URI without credentials and query, or the ARN of an AWS Lambda function. A token in its path is `***` and a short hash. */
   readonly address: string
   readonly createdAt: string
   /** The range of service protocol versions that its SDK supports. */
@@ -43,7 +43,7 @@ export interface Service extends CodeOptions {
   /** Whether it can be called through the ingress. */
   readonly isPublic: boolean
   readonly handlers: readonly Handler[]
-  /** The option `metadata` of its code. Missing if it is empty, and in snapshots before 0.1.2. */
+  /** The option `metadata` of its code. A secret value is `***`. Missing if it is empty, and in snapshots before 0.1.2. */
   readonly metadata?: Readonly<Record<string, string>>
   /** Durations such as `1h 30m`, which the helper `restateDurationMs` parses; null if the setting does not apply. */
   readonly idempotencyRetention: string | null

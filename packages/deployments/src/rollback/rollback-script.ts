@@ -2,11 +2,14 @@
 import { preflight } from '@restate-preflight/core'
 import { restate, type Rollback, stepsToGoBack } from '@restate-preflight/core/helpers'
 import {
+  addressQuery,
   askToRollBack,
+  isMasked,
   noteOnPreviousCode,
   registerAgain,
   shellWord,
   sqlText,
+  stepsToFindAddress,
 } from '@restate-preflight/core/host'
 import { callsPart, repairPart, resultPart } from './script-calls.ts'
 import { lines, type ScriptSetting } from './script-text.ts'
@@ -23,6 +26,7 @@ export const rollbackScript = (rollback: Rollback, setting: ScriptSetting): stri
     rollback.way === 'operator'
       ? [operatorPart(rollback, setting)]
       : [
+          ...(setting.binFolder === undefined ? [] : [`PATH=$PATH:${shellWord(setting.binFolder)}`]),
           argumentsPart(rollback, setting),
           registerPart(rollback, setting),
           callsPart(rollback, setting),
@@ -57,25 +61,56 @@ const operatorPart = (rollback: Rollback, { print, isUnread = false }: ScriptSet
   return isUnread ? `say ${lines(stillLive, ...advice)}` : `refuse ${lines(...advice)}`
 }
 
-const adviceOf = (rollback: Rollback): readonly string[] =>
-  stepsToGoBack(rollback).map(({ text }) => text.replace(/:$/, '.'))
+/** The script finds a masked address by itself. */
+const adviceOf = (rollback: Rollback): readonly string[] => {
+  const [lookup] = stepsToFindAddress(rollback.from)
+  return stepsToGoBack(rollback)
+    .filter(({ text }) => text !== lookup?.text)
+    .map(({ text }) => text.replace(/:$/, '.'))
+}
+
+/** The ID of a deployment stands for its masked address, until `lookupPart` has read that. */
+export const nameAddress = ({ id, address }: Rollback['from']): string => (isMasked(address) ? id : address)
 
 const withoutSlash = (address: string): string => shellWord(address.replace(/\/$/, ''))
 
+/** Replaces the IDs in `release`, `previous` and `address`. The address of a removed deployment is empty. */
+const lookupPart = ({ from, to }: Rollback, { print }: ScriptSetting): string => {
+  let part = ''
+  for (const [variable, deployment] of [
+    ['release', from],
+    ['previous', to],
+  ] as const) {
+    if (deployment === null || !isMasked(deployment.address)) continue
+    part += String.raw`
+
+# This address may contain a secret, so it is read from Restate.
+row=$(${print(addressQuery(deployment.id))} 2>&1) || refuse "$row" 'The deployments could not be read.'
+${variable}=$(printf '%s\n' "$row" | sed -n 's/.*{"endpoint":"\(.*\)"}.*/\1/p')
+if [ "$address" = ${shellWord(deployment.id)} ]; then
+  [ -n "$${variable}" ] || refuse "$address was removed. Run its code, and name the address: sh $0 ADDRESS [FLAGS]"
+  address=$${variable}
+fi
+${variable}=$${`{${variable}%/}`}`
+  }
+  return part
+}
+
 /** Sets `address` and `only`, and leaves the flags in the arguments. */
-const argumentsPart = (rollback: Rollback, { isUnread = false }: ScriptSetting): string => {
+const argumentsPart = (rollback: Rollback, setting: ScriptSetting): string => {
   const { from, to, way } = rollback
+  const { isUnread = false } = setting
   const withoutAddress = isUnread
     ? ` say ${lines(stillLive)} "To go back anyway: sh $0 ADDRESS [FLAGS]"${to === null ? '' : ' "The previous address is $address"'}; exit 0`
     : ''
-  const taking = `release=${withoutSlash(from.address)}
-address=${shellWord(to?.address ?? '')}
+  const taking = `release=${withoutSlash(nameAddress(from))}
+address=${shellWord(to === null ? '' : nameAddress(to))}
 all=
 for word do
   shift
   case $word in --move-all) all=yes ;; -y | --yes | --force) ;; *) set -- "$@" "$word" ;; esac
 done
-case \${1:--} in -*)${withoutAddress} ;; *) address=$1; shift ;; esac`
+case \${1:--} in -*)${withoutAddress} ;; *) address=$1; shift ;; esac${lookupPart(rollback, setting)}`
   if (to === null)
     return `${taking}
 if [ -z "$address" ]${way === 'new-address' ? ' || [ "${address%/}" = "$release" ]' : ''}; then
@@ -99,7 +134,7 @@ fi`
 # A forced registration drops the options that it does not repeat.
 given=" $*"
 has() { printf '%s\\n' "$given" | grep -iqF -e " $1" -e "=$1"; }
-if [ "\${address%/}" = ${withoutSlash(to.address)} ]; then
+if [ "\${address%/}" = ${isMasked(to.address) ? '"$previous"' : withoutSlash(to.address)} ]; then
   ${options.join('\n  ')}
 fi`
 }
@@ -118,9 +153,9 @@ const stateQuery = ({ from, services }: Rollback): string => {
   ) HAVING min(own) = max(own)`
 }
 
-const registerPart = (rollback: Rollback, { print, binFolder }: ScriptSetting): string => {
+const registerPart = (rollback: Rollback, { print }: ScriptSetting): string => {
   const notes = [...noteOnPreviousCode(rollback), ...(rollback.to === null ? [] : rollback.notes)]
-  return `${binFolder === undefined ? '' : `PATH=$PATH:${shellWord(binFolder)}\n`}read_state() {
+  return `read_state() {
   ${print(restate('-y', 'sql', '--jsonl', stateQuery(rollback)))}
 }
 ask() {
@@ -131,6 +166,8 @@ register() {
   ask "$@" || { [ $? -eq 3 ] && ask "$@"; } ||
     refuse 'The rollback is not known to be safe. If you register the code yourself, run this script again for the calls.'
   errors=$(${print(registerAgain())} "$@" 2>&1 > /dev/null) && return
+  # The error repeats the address, which may contain a secret.
+  errors=$(printf '%s\\n' "$errors" | sed -e 's#://[^/ ]*@#://#g' -e '/docs.restate.dev/!s#\\(://[^/ ]*/\\)[^ ]\\{1,\\}#\\1***#g')
   case $(read_state 2>&1) in
     *'{"state":"live"}'*)
       refuse "$errors" "The registration failed. Start the code there, or name another address: sh $0 ADDRESS [FLAGS]" ;;

@@ -1,6 +1,7 @@
 import { agree, counted, facts, list, preflight, valueOf } from '@restate-preflight/core'
 import { firstOf, operatorResourceOf } from '@restate-preflight/core/helpers'
 import {
+  addressArgument,
   countOf,
   durationText,
   elapsed,
@@ -8,6 +9,7 @@ import {
   type HandlerVerdict,
   isOpen,
   positionText,
+  stepsToFindAddress,
   thresholds,
 } from '@restate-preflight/core/host'
 import { handlerNames } from '../calls-text.ts'
@@ -25,9 +27,10 @@ export const wasSuperseded: ReleaseRule = ({ wasSuperseded, release }) => {
     rule: 'superseded',
     because: `${id} was already replaced when the run began`,
     steps: [
+      ...stepsToFindAddress(release.deployment),
       {
         text: 'If you meant to go back to it, see how to register it again:',
-        command: preflight('can-i', 'register', address),
+        command: preflight('can-i', 'register', addressArgument(address)),
       },
     ],
     waitsFor: null,

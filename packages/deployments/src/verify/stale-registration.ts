@@ -5,7 +5,7 @@
  */
 
 import { facts, preflight, type Snapshot, valueOf } from '@restate-preflight/core'
-import { type Manifest, toAction } from '@restate-preflight/core/host'
+import { addressArgument, type Manifest, toAction } from '@restate-preflight/core/host'
 import { deploymentsMatching, type DriveInput, shortList } from '@restate-preflight/engine/parts'
 import { changedServices } from '../can-i/changes.ts'
 import type { ReleaseQuestion, VerifyProgress } from './find-release.ts'
@@ -37,7 +37,7 @@ export const withStaleRegistration = async (
   if (changes.length === 0) return result
   const step = toAction({
     text: 'If old pods still answer, finish the rollout and verify again. Otherwise, register with --force, because Restate ignores a known address without it. First check that this is safe:',
-    command: preflight('can-i', 'register', input.deployment ?? '', '--force'),
+    command: preflight('can-i', 'register', addressArgument(input.deployment ?? ''), '--force'),
   })
   return {
     ...result,

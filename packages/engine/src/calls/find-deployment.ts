@@ -1,11 +1,12 @@
 import { PreflightError } from '@restate-preflight/core'
+import { maskAddress } from '@restate-preflight/core/host'
 import type { Deployment } from '@restate-preflight/core/model'
 import { shortList } from '../short-list.ts'
 
 /** The deployments with an ID or an address. Restate ignores the scheme when it compares addresses, and adds a slash to a URL without a path. */
 export const deploymentsMatching = (all: readonly Deployment[], word: string): readonly Deployment[] => {
   const plain = (address: string) =>
-    address
+    maskAddress(address)
       .replace(/(?<=^http:\/\/[^/]+):80\b|(?<=^https:\/\/[^/]+):443\b/, '')
       .replace(/^https?:\/\//i, '')
       .replace(/\/$/, '')

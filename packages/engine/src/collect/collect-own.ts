@@ -19,6 +19,7 @@ import {
   type Collector,
   fileThatCreated,
   instantOf,
+  maskText,
   messageOf,
   messageWithPlace,
   plainJson,
@@ -101,7 +102,7 @@ export const collectOwn = async (
     await Promise.all(Array.from({ length: maxAtOnce }, work))
   }
   const failure = await within(limitMs, signal, ending, id, run)
-  const redactText = opened?.redactText ?? ((text: string) => text.slice(0, maxReasonLength))
+  const redactText = opened?.redactText ?? ((text: string) => maskText(text).slice(0, maxReasonLength))
   await opened?.[Symbol.asyncDispose]()
   const gaveUpAt = instantOf(now())
   const missing = failure ?? record('RP5006', id, `${id} has no value`)

@@ -1,3 +1,4 @@
+import { maskText } from '@restate-preflight/core/host'
 import type { OperatorResource, OperatorView } from '@restate-preflight/core/model'
 import { hasStatus } from '../api-error.ts'
 import type { KubernetesApi } from '../api.ts'
@@ -114,7 +115,9 @@ const isReconciled = ({ metadata }: CustomObject): boolean =>
 
 const resourceOf = (kind: Kind, { metadata, status }: CustomObject): OperatorResource => {
   const ready = status?.conditions?.find(({ type }) => type === 'Ready')
-  const text = ready?.message?.replaceAll(/\s+/g, ' ').trim() ?? ''
+  const text = maskText(ready?.message ?? '')
+    .replaceAll(/\s+/g, ' ')
+    .trim()
   return {
     kind,
     name: metadata.name,

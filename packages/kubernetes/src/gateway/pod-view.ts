@@ -1,5 +1,6 @@
 import type { V1ContainerStatus, V1Pod } from '@kubernetes/client-node'
 import { parseByteSize } from '@restate-preflight/core/helpers'
+import { maskText } from '@restate-preflight/core/host'
 import type { PodView } from '@restate-preflight/core/model'
 import type { RestatePod } from '../restate-pods.ts'
 
@@ -15,7 +16,11 @@ export const stateOf = (pod: RestatePod): PodState => {
   return {
     name: pod.name,
     status: reason,
-    message: message?.trim().split('\n')[0]?.slice(0, maxMessageLength) || null,
+    message:
+      maskText(message ?? '')
+        .trim()
+        .split('\n')[0]
+        ?.slice(0, maxMessageLength) || null,
     restarts: container?.restartCount ?? 0,
     lastExit:
       ended === undefined

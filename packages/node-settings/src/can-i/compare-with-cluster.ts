@@ -94,7 +94,7 @@ const otherNodeName = (
     settingProblem('node-name-unknown', 'node-name is not set, so the node is named after its host', {
       key: 'node-name',
       details: [
-        `The cluster has ${known}. With another name, the node does not find its data. Set node-name, or add RESTATE_NODE_NAME with --env-file.`,
+        `The cluster has ${known}. With another name, the node does not find its data. Set node-name, or add RESTATE_NODE_NAME with --extra-file.`,
       ],
     }),
   ]

@@ -109,7 +109,7 @@ const refuseOpen = (rejected: readonly Setting[], fix: string | undefined): void
     throw notUnderstood(
       open,
       `the value of ${open.key} is only known at the start`,
-      orElse('Set this variable in a further --env-file.', fix),
+      orElse('Set this variable in a further --extra-file.', fix),
     )
 }
 

@@ -118,7 +118,7 @@ const plainHttp = ({ value, variable }: Start, table: string, bucketId: string):
   return refuseIf(
     /^http:/i.test(endpoint) && allowed !== 'true' && allowed !== openPart,
     value(id) === undefined ? bucketId : id,
-    `The endpoint of the bucket uses plain HTTP. Set ${table}.aws-allow-http to true, or add AWS_ALLOW_HTTP=true with --env-file.`,
+    `The endpoint of the bucket uses plain HTTP. Set ${table}.aws-allow-http to true, or add AWS_ALLOW_HTTP=true with --extra-file.`,
   )
 }
 

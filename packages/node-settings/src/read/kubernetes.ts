@@ -93,7 +93,7 @@ type EntriesOf = (
   name: Located | undefined,
 ) => ReadonlyMap<string, Located> | undefined
 
-const addManifest = 'Add the manifest of the ConfigMap or Secret with --env-file.'
+const addManifest = 'Add the manifest of the ConfigMap or Secret with --extra-file.'
 
 const workloadLaunch = (workload: Located, container: Located, objects: readonly Located[]): Launch => {
   const entriesOf: EntriesOf = (kind, name) => {

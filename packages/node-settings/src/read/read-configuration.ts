@@ -111,7 +111,7 @@ const namedToml = (launches: readonly Launch[]): Toml => {
   throw notUnderstood(
     named,
     `the configuration file ${shownPath(source ?? path)} was not found on this machine`,
-    orElse('Give a copy of that TOML file as the argument, and this file with --env-file.', fix),
+    orElse('Give a copy of that TOML file as the argument, and this file with --extra-file.', fix),
   )
 }
 

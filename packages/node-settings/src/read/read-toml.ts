@@ -54,7 +54,7 @@ export const readToml = (file: string, bytes: Buffer): Toml => {
 
 /** Causes that an editor does not show. */
 const hintsFor = (text: string, index: number): readonly string[] => {
-  if (/^\s*(?:export )?RESTATE_\w+=/m.test(text)) return ['For a file of variables, use --env-file.']
+  if (/^\s*(?:export )?RESTATE_\w+=/m.test(text)) return ['For a file of variables, use --extra-file.']
   if (/\r(?!\n)/.test(text)) return ['A line ends with CR alone. Save the file with LF or CRLF.']
   const code = text.codePointAt(index) ?? 0
   if (code < 128) return []

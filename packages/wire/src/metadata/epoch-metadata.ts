@@ -1,3 +1,4 @@
+import { maskTexts } from '@restate-preflight/core/host'
 import type { EpochMetadata, ReplicaSetConfiguration } from '@restate-preflight/core/model'
 import { entries, list, record, text, type Read } from './cursor.ts'
 import { describe } from './flex-value.ts'
@@ -31,7 +32,7 @@ const replicaSetConfiguration: Read<ReplicaSetConfiguration> = record((fields) =
     replication: fields.expected('replication', replicationText),
     replicaSet: fields.required('replica_set', list(u32)),
     modifiedAt: fields.expected('modified_at', unixMillis),
-    ...(context.length === 0 ? {} : { context: Object.fromEntries(context) }),
+    ...(context.length === 0 ? {} : { context: maskTexts(Object.fromEntries(context)) }),
   }
 })
 

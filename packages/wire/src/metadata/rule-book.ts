@@ -1,4 +1,4 @@
-import { instantOf } from '@restate-preflight/core/host'
+import { instantOf, maskTexts } from '@restate-preflight/core/host'
 import type { Rule, RuleBook } from '@restate-preflight/core/model'
 import type { BilrostMessage } from './bilrost.ts'
 import { entries, record, text, type Read } from './cursor.ts'
@@ -15,7 +15,7 @@ export const ruleBook: Read<RuleBook> = record((fields) => ({
 const rule: Read<Omit<Rule, 'pattern'>> = record((fields) => ({
   version: fields.optional('version', u32) ?? 0,
   concurrency: fields.optional('limits', limits),
-  description: fields.optional('description', text),
+  description: maskTexts(fields.optional('description', text)),
   isDisabled: fields.optional('disabled', (value) => value === true) ?? false,
   lastModifiedAt: fields.optional('last_modified', unixMillis) ?? instantOf(0),
 }))

@@ -1,8 +1,9 @@
+import { mask, maskText } from '@restate-preflight/core/host'
 import type { Json } from '@restate-preflight/core/model'
 import { isList, isMap, type FlexMap, type FlexValue } from './flex-value.ts'
 import { treeOf } from './json.ts'
 import { flexToJson } from './plain.ts'
-import { isTellingName, mask, maskText } from './secret-text.ts'
+import { isTellingName } from './secret-names.ts'
 
 /**
  * Hides credentials in the JSON of a schema registry. `decodeMetadataValue` already does this. Replaces with `***`:
@@ -10,7 +11,7 @@ import { isTellingName, mask, maskText } from './secret-text.ts'
  * - the values of headers, and of all fields whose name suggests a credential;
  * - settings of Kafka clusters and subscriptions, unless they are known to be harmless;
  * - bytes;
- * - in all other texts: credentials and query parameters in URLs, keys and tokens with a known format, `password=…` and similar.
+ * - in all other texts: what `maskText` recognizes.
  *
  * A secret without a typical name or format cannot be recognized.
  */

@@ -23,7 +23,7 @@ import { parseOutputs } from '../../output/outputs.ts'
 
 interface Flags extends RunFlags {
   readonly server?: string | undefined
-  readonly 'env-file'?: readonly string[] | undefined
+  readonly 'extra-file'?: readonly string[] | undefined
   readonly accept?: readonly string[] | undefined
   readonly output?: readonly string[] | undefined
 }
@@ -35,19 +35,19 @@ export const answerAboutConfiguration = async (
   settings: Settings,
   tool: CanIConfigureReport['tool'],
 ): Promise<void> => {
-  const { server = 'restate-server', 'env-file': envFiles = [] } = flags
+  const { server = 'restate-server', 'extra-file': extraFiles = [] } = flags
   const accept = (flags.accept ?? [])
     .flatMap((value) => value.split(','))
     .map((key) => key.trim())
     .filter((key) => key !== '')
-  const files = [...names, ...envFiles]
-  if (files.length === 0) throw usage('Name the settings: can-i configure FILE, or use --env-file FILE.')
+  const files = [...names, ...extraFiles]
+  if (files.length === 0) throw usage('Name the settings: can-i configure FILE, or use --extra-file FILE.')
   if (names.length > 1) throw usage(`can-i configure takes one file, but ${names.length} were given.`)
   if (files.filter((file) => file === '-').length > 1) throw usage('Only one of the files can be -.')
   if (server.trim() === '') throw usage('--server is empty. Name the program, for example ./restate-server.')
   const hasCluster = namesNodes(flags, settings)
   const outputs = parseOutputs(flags.output ?? [], ciFormatNames)
-  const configurations = await readConfigurations(names[0], envFiles, { accept })
+  const configurations = await readConfigurations(names[0], extraFiles, { accept })
   const written = configurations.flatMap((one) => one.settings).filter((setting) => !isEmptyTable(setting))
   const count = new Set(written.map(({ file, line, key }) => `${file}:${line} ${key}`)).size
   using run = startRun(flags, settings, { prepared: null })

@@ -23,7 +23,7 @@ export default class CanI extends PreflightCommand {
 
 stop, restart, remove and upgrade NODE… compute what would stop working without the nodes: the metadata store, logs, partitions, the admin API and the ingress. If there is a history, they also compare the metadata with its last run.
 
-configure FILE checks whether the version of Restate in --server reads every setting of FILE and of --env-file. With -, it reads the output of docker compose config or helm template. It needs no cluster. With one, it also compares the names of the node and the cluster.
+configure FILE checks whether the version of Restate in --server reads every setting of FILE and of --extra-file. With -, it reads the output of docker compose config or helm template. It needs no cluster. With one, it also compares the names of the node and the cluster.
 
 None of them changes the cluster.
 

@@ -11,7 +11,7 @@ import {
 } from '@restate-preflight/cluster/deployments'
 import { encodingOf, mebibyte, readAtMost } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
-import { fileProblem } from '@restate-preflight/core/host'
+import { fileProblem, isMasked } from '@restate-preflight/core/host'
 import {
   consequenceKinds,
   type DeploymentQuestion,
@@ -117,6 +117,10 @@ const candidateOf = (name: string, flags: DeploymentFlags, adminUrl: string | nu
   if (/^[^:]*\.json$/i.test(name))
     throw usage(`"${name}" is not a URL or an ARN. To ask about a file, use --manifest ${name}.`)
   const parsed = parseDeploymentAddress(name)
+  if (isMasked(parsed.address.replace(/[?#].*|\/\/[^/]*@/gs, '')))
+    throw usage(
+      'A part of this address is masked. Use the whole address, which `restate deployments list` shows.',
+    )
   const { 'use-http1.1': useHttp1, 'assume-role-arn': assumeRoleArn, 'extra-header': headers } = flags
   const isLambda = parsed.address.startsWith('arn:')
   const urlFlag = urlFlags.find((flag) => flags[flag] !== undefined)

@@ -3,7 +3,7 @@ import { basename, dirname } from 'node:path'
 import type { Settings } from '@restate-preflight/config'
 import type { Command } from '@restate-preflight/core'
 import { commandText, noteOnPreviousCode, toAction, whenToStayAt } from '@restate-preflight/core/host'
-import { idleScript, rollbackScript, type VerifyReport } from '@restate-preflight/deployments'
+import { idleScript, nameAddress, rollbackScript, type VerifyReport } from '@restate-preflight/deployments'
 import { onSameCluster } from '../../advice/same-cluster.ts'
 import type { ClusterFlags } from '../../flags/cluster-flags.ts'
 import { writeOutput } from '../../output/outputs.ts'
@@ -60,11 +60,11 @@ export const withScriptStep = (report: VerifyReport, file: string): VerifyReport
         )
       : step(
           `${live} To send new calls to ${to.address} again:`,
-          ...(isUnread(report) ? [to.address] : []),
+          ...(isUnread(report) ? [nameAddress(to)] : []),
           ...(to.headerNames ?? []).map((name) => `--extra-header=${name}=<VALUE>`),
         ),
     ...(way === 'same-address'
-      ? [step(`${whenToStayAt(from.address, hasWorked)} Then run:`, from.address)]
+      ? [step(`${whenToStayAt(from.address, hasWorked)} Then run:`, nameAddress(from))]
       : []),
   ]
   return { ...report, nextSteps: [...nextSteps.slice(0, -actions.length), ...steps, ...notes.map(toAction)] }

@@ -1,7 +1,7 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { isRecord } from '@restate-preflight/core/helpers'
 import type { Deployment, Service } from '@restate-preflight/core/model'
-import { type Property, sideBySide } from '@restate-preflight/core/host'
+import { maskAddress, type Property, sideBySide } from '@restate-preflight/core/host'
 
 /** A changed property, with the deployment, service or handler that has it. */
 export type RegistryChange = readonly [subject: string, property: Property]
@@ -22,9 +22,10 @@ export const diffRegistry = (before: Snapshot, after: Snapshot): readonly Regist
 
 type Pair<T> = readonly [before: T | null, after: T | null]
 
+/** Snapshots before 0.2.0 have the secrets in the path of an address. */
 const diffDeployment = ([before, after]: Pair<Deployment>): RegistryChange => [
   (after ?? before)?.id ?? '',
-  ['deployment', before?.address ?? null, after?.address ?? null],
+  ['deployment', before && maskAddress(before.address), after && maskAddress(after.address)],
 ]
 
 const diffService = ([before, after]: Pair<Service>): readonly RegistryChange[] => {
