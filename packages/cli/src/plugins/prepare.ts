@@ -24,7 +24,7 @@ import {
 } from '@restate-preflight/config'
 import { checkIds } from '../help/check-page.ts'
 import { loadConfiguredPlugins } from './configured-plugins.ts'
-import { keepOnceCheap } from '../compat/once-cheap.ts'
+import { keepOnceCheap } from './costly-on-demand.ts'
 import { strayErrors } from './stray-errors.ts'
 import { customChecksIn, enforcesCustomChecks, enforcing, requireCustomChecks } from './custom-plugins.ts'
 import { withBaseline } from '../compat/files.ts'
