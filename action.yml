@@ -6,9 +6,6 @@ inputs:
   addresses:
     description: Fabric address of any node, for example http://10.0.0.1:5122. Separate several by commas.
     default: ''
-  address:
-    description: Alias of addresses. Use only one of them.
-    default: ''
   admin-url:
     description: URL of the Admin API, for example https://restate.example.com:9070. It is enough for services.
     default: ''
@@ -192,7 +189,6 @@ runs:
         ACTION_FOLDER: ${{ github.action_path }}
         PREFLIGHT: ${{ steps.install.outputs.folder }}
         INPUT_ADDRESSES: ${{ inputs.addresses }}
-        INPUT_ADDRESS: ${{ inputs.address }}
         INPUT_ADMIN_URL: ${{ inputs.admin-url }}
         INPUT_ADMIN_TOKEN: ${{ inputs.admin-token }}
         INPUT_ENVIRONMENT: ${{ inputs.environment }}

@@ -21,7 +21,6 @@ const input = (name) => (env[`INPUT_${name}`] ?? '').trim()
 /** `--flag=value`, so that a value can never be taken for a flag. */
 const flags = Object.entries({
   ADDRESSES: 'address',
-  ADDRESS: 'address',
   ADMIN_URL: 'admin-url',
   ENVIRONMENT: 'environment',
   PROXY: 'proxy',
@@ -118,10 +117,6 @@ const bin = join(env.PREFLIGHT, 'node_modules', '.bin')
 
 /** The exit code of the check. */
 const check = () => {
-  if (input('ADDRESSES') !== '' && input('ADDRESS') !== '') {
-    console.error('The inputs "addresses" and "address" have the same meaning. Use only one of them.')
-    return usageError
-  }
   if (input('VERIFY').startsWith('-')) {
     console.error('Invalid input "verify". Use the ID, URL or ARN of a deployment, or a service.')
     return usageError

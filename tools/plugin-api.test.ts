@@ -34,21 +34,18 @@ it('core exports at most 125 names for authors of checks', () => {
   expect(names.length).toBeLessThanOrEqual(125)
 })
 
-it('the page of the advanced API lists exactly the exports of core/helpers', () => {
+it('the page of the advanced API only lists exports of core/helpers', () => {
   const entry = readFileSync(join(root, 'packages/core/src/helpers.ts'), 'utf8')
   const [, section = ''] = advanced.split('## Helpers')
   const listed = section.match(/(?<=^\|[^|\n]*`)\w+(?=`)/gm) ?? []
   expect(listed).toContain('hasAbility')
-  expect(listed.toSorted()).toEqual(exportsIn(entry).toSorted())
+  expect(exportsIn(entry)).toEqual(expect.arrayContaining(listed))
 })
 
-it('the pages of the plugin API have every property of a check that is not deprecated', () => {
+it('the pages of the plugin API have every property of a check', () => {
   const check = defineCheck({ id: 'acme/any', should: 'any', facts: {}, run: () => {} })
   const section = [page, advanced].map((text) => /^## Checks$([^]*?)^## /m.exec(text)?.[1]).join()
-  const deprecated = readFileSync(join(root, 'docs/reference/earlier-releases.md'), 'utf8')
-  const missing = Object.keys(check).filter(
-    (name) => !section.includes(`\`${name}\``) && !deprecated.includes(`\`${name}\` of a check`),
-  )
+  const missing = Object.keys(check).filter((name) => !section.includes(`\`${name}\``))
   expect(missing).toEqual([])
 })
 

@@ -39,6 +39,7 @@ const dashboard = await build({
 })
 
 await cp('../../LICENSE', 'dist/LICENSE')
+await cp('../../CHANGELOG.md', 'dist/CHANGELOG.md')
 await writeFile(
   'dist/THIRD-PARTY-LICENSES.txt',
   thirdPartyLicenses([...bundles, olderNode.metafile, dashboard.metafile]),

@@ -37,13 +37,6 @@ true
 {{- end }}
 {{- end }}
 
-{{/* Takes an object from `lookup`. Not empty if a version of this chart created it that generated the certificate and the token. */}}
-{{- define "preflight.wasFilledByChart" -}}
-{{- if and . (not (dig "metadata" "annotations" "restate-preflight/filled-by" "" .)) -}}
-true
-{{- end }}
-{{- end }}
-
 {{/* The name at which the API server calls the guard. */}}
 {{- define "preflight.guardHost" -}}
 {{ include "preflight.name" . }}-guard.{{ .Release.Namespace }}.svc

@@ -2,43 +2,17 @@
 {{- $name := printf "%s-guard" (include "preflight.name" .) }}
 {{- $globalName := include "preflight.globalName" . }}
 {{- $statefulSet := .Values.restate.statefulSet }}
-{{- $service := dict "name" $name "namespace" .Release.Namespace "port" 9443 }}
-{{- $client := dict "service" $service }}
-{{- $annotations := dict }}
-{{- /*
-The guard fills `caBundle` and `path`. Earlier versions of this chart set them, and Helm removes a field that a chart no longer has. So such
-a release keeps their current values, unless server-side apply has passed the field to the guard.
-*/}}
-{{- $live := lookup "admissionregistration.k8s.io/v1" "ValidatingWebhookConfiguration" "" $globalName }}
-{{- if include "preflight.wasFilledByChart" $live }}
-{{- $applied := "" }}
-{{- range $live.metadata.managedFields }}
-{{- if eq .operation "Apply" }}
-{{- $applied = print $applied (toJson .fieldsV1) }}
-{{- end }}
-{{- end }}
-{{- $current := (first $live.webhooks).clientConfig }}
-{{- if and $current.caBundle (not .Values.guard.certManager.enabled) (or (not $applied) (contains "f:caBundle" $applied)) }}
-{{- $_ := set $client "caBundle" $current.caBundle }}
-{{- end }}
-{{- if and (dig "service" "path" "" $current) (or (not $applied) (contains "f:path" $applied)) }}
-{{- $_ := set $service "path" $current.service.path }}
-{{- end }}
-{{- else }}
-{{- $_ := set $annotations "restate-preflight/filled-by" "guard" }}
-{{- end }}
-{{- if .Values.guard.certManager.enabled }}
-{{- $_ := set $annotations "cert-manager.io/inject-ca-from" (printf "%s/%s" .Release.Namespace $name) }}
-{{- end }}
+{{- /* The guard fills `caBundle` and `path`. */}}
+{{- $client := dict "service" (dict "name" $name "namespace" .Release.Namespace "port" 9443) }}
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
 metadata:
   name: {{ $globalName }}
   labels:
     {{- include "preflight.labels" (list . "guard") | nindent 4 }}
-  {{- with $annotations }}
+  {{- if .Values.guard.certManager.enabled }}
   annotations:
-    {{- toYaml . | nindent 4 }}
+    cert-manager.io/inject-ca-from: {{ .Release.Namespace }}/{{ $name }}
   {{- end }}
 webhooks:
   - name: {{ include "preflight.webhookName" . }}

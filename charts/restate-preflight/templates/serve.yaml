@@ -95,21 +95,11 @@ spec:
       storage: {{ $serve.persistence.size }}
 {{- end }}
 {{- if not $serve.tokenSecret }}
-{{- $secret := include "preflight.tokenSecret" . }}
 ---
 apiVersion: v1
 kind: Secret
 metadata:
   {{- include "preflight.metadata" (list . "token") | nindent 2 }}
-  {{- $live := lookup "v1" "Secret" .Release.Namespace $secret }}
-  {{- if include "preflight.wasFilledByChart" $live }}
-data:
-  # Helm would remove a token that an earlier version of this chart has set.
-  token: {{ dig "data" "token" "" $live | default (randAlphaNum 48 | b64enc) | quote }}
-  {{- else }}
-  annotations:
-    restate-preflight/filled-by: serve
-  {{- end }}
 {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -67,7 +67,7 @@ describe('a check of a real cluster', () => {
     const file = fixture(`broken-${name.replaceAll(' ', '-')}.mjs`)
     await writeFile(
       file,
-      `import { defineCheck, definePlugin } from '@restate-preflight/core'
+      `import { defineCheck, definePlugin } from 'restate-preflight'
       const check = { id: 'broken/check', should: 'it works', facts: {}, ${run} }
       export default definePlugin('broken', [defineCheck(check)])`,
     )

@@ -264,34 +264,6 @@ describe.concurrent('the rollback', () => {
     expect(await developer.call('Shim/add', 1)).toBe(1)
   })
 
-  it.for([
-    ['0.1.3', '18532c08', 'dp_10Nht85hgkpBSuYNIrXzsZj', []],
-    ['0.1.4', '1407f362', 'dp_140tepRwijBMMvb2Nzljy7L', ['--move-all']],
-    ['0.1.5', 'fc05c720', 'dp_12QiBzBJjG3sGymDmjWjJQd', ['--move-all']],
-  ] as const)('still works as %s wrote it', async ([, commit, deployment, flags]) => {
-    const name = `Frozen_${commit}`
-    const old = await serve(cart(name, works))
-    await developer.register(old)
-    await callOften(`${name}/add`)
-    const since = new Date().toISOString()
-    const id = await release(cart(name, throws))
-    const calls = await send(`${name}/add`)
-    await allAre(calls, 'id IN (SELECT id FROM sys_journal_events)')
-    const script = (await readFile(fixture(`releases/${commit}/rollback.sh`), 'utf8'))
-      .replaceAll(/Cart( Cron)?/g, name)
-      .replaceAll(deployment, id)
-      .replaceAll(/\d{4}-\S+Z(?= )/g, since)
-      .replaceAll('http://127.0.0.1:9081', new URL(old.uri).origin)
-      .replaceAll('http://127.0.0.1:9070', adminUrl)
-      .replaceAll(' --config /srv/none.json', '')
-      .replace('/srv/bin', dirname(binary()))
-    await writeFile(fixture(`${name}.sh`), `export RESTATE_ADMIN_URL=${adminUrl}\n${script}`)
-    expect(await rollBack(name, ['--extra-header', 'x-team=checkout', ...flags])).toEqual(result(0))
-    await allAre(calls, succeeded)
-    for (const call of calls)
-      expect(await (await fetch(`${ingressUrl}/restate/invocation/${call}/output`)).json()).toBe(1)
-  })
-
   it.for(['steps', 'script'])('leaves healthy calls alone if BusyBox runs the %s', async (way, { skip }) => {
     if (busybox.skip !== undefined) return skip(busybox.skip)
     const name = `Alpine_${way}`

@@ -134,18 +134,13 @@ describe('the action', () => {
     expect(logs['check']).toContain(error)
   })
 
-  it('accepts addresses by either name of the input, but not by both', async () => {
+  it('reads the cluster at the input addresses', async () => {
     // Nothing listens on this port. An unreachable address in the report shows that it was used.
     const closedPort = 'http://127.0.0.1:9'
-    for (const name of ['addresses', 'address']) {
-      const { exitCode, outputs } = await run({ [name]: closedPort, timeout: '5s' })
-      expect({ exitCode, verdict: outputs['verdict'] }).toEqual({ exitCode: 3, verdict: 'inconclusive' })
-      const report = JSON.parse(await readFile(outputs['report'] ?? '', 'utf8')) as object
-      expect(report).toMatchObject({ run: { addresses: [closedPort] } })
-    }
-    const { exitCode, outputs, logs } = await run({ addresses: closedPort, address: closedPort })
-    expect({ exitCode, report: outputs['report'] }).toEqual({ exitCode: 2, report: '' })
-    expect(logs['check']).toContain('Use only one of them')
+    const { exitCode, outputs } = await run({ addresses: closedPort, timeout: '5s' })
+    expect({ exitCode, verdict: outputs['verdict'] }).toEqual({ exitCode: 3, verdict: 'inconclusive' })
+    const report = JSON.parse(await readFile(outputs['report'] ?? '', 'utf8')) as object
+    expect(report).toMatchObject({ run: { addresses: [closedPort] } })
   })
 
   it('fails only for new findings if waivers accept the others', async () => {

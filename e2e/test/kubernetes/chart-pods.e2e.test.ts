@@ -67,42 +67,27 @@ describe.skipIf((noKubernetes ?? noHelm) !== undefined)('the pods of the chart',
   const signsIn = (namespace: string) =>
     kubernetes.run(`kubectl get events -n ${namespace} --field-selector reason=GuardUnreachable`)
 
-  describe.each(['true', 'false'])(
-    'after an upgrade of an earlier release with --server-side=%s',
-    (isServerSide) => {
-      const namespace = `earlier-${isServerSide}`
-      const helm = (chart: string, flags = '') =>
+  it.each(['true', 'false'])(
+    'keep what the guard has filled in, in an upgrade with --server-side=%s',
+    async (isServerSide) => {
+      const namespace = `upgraded-${isServerSide}`
+      const upgrade = () =>
         kubernetes.run(
-          `helm upgrade --install restate-preflight "${chart}" ${flags} -n ${namespace} --server-side=${isServerSide}`,
+          `helm upgrade --install restate-preflight "${chartFolder}" --values "${values}" --set image.repository=image -n ${namespace} --server-side=${isServerSide}`,
         )
       const values = join(repository, 'e2e/fixtures/releases/c7e92b09/chart-values.yaml')
-      const upgrade = () => helm(chartFolder, `--values "${values}" --set image.repository=image`)
       const filled = () =>
-        Promise.all([
-          ofWebhook(namespace, 'caBundle'),
-          ofWebhook(namespace, 'service.path'),
-          tokenIn(namespace),
-        ])
-
-      it('are trusted like the earlier ones, and keep the token', async () => {
-        await createGuardedPods(kubernetes, namespace, ['http://127.0.0.1:1'])
-        await helm(join(repository, 'e2e/fixtures/earlier-chart'))
-        const earlier = await filled()
-        expect(await upgrade()).toMatch(
-          /WARNING: The StatefulSet restate has one replica.+guard\.singleNode=allow/s,
-        )
-        expect(await filled()).toEqual(earlier)
-        const guard = await startPod(namespace, namespace, 0)
-        const own = await filled()
-        expect(own).toEqual([
-          expect.not.stringMatching(earlier[0]),
-          expect.stringMatching(/^\/validate\/\w{32}$/),
-          earlier[2],
-        ])
-        await upgrade()
-        expect(await filled()).toEqual(own)
-        expect(guard.log().match(/Registered this pod/g)).toHaveLength(1)
-      })
+        Promise.all([ofWebhook(namespace, 'caBundle'), ofWebhook(namespace, 'service.path')])
+      await createGuardedPods(kubernetes, namespace, ['http://127.0.0.1:1'])
+      expect(await upgrade()).toMatch(
+        /WARNING: The StatefulSet restate has one replica.+guard\.singleNode=allow/s,
+      )
+      const guard = await startPod(namespace, namespace, 0)
+      const own = await filled()
+      expect(own).toEqual([expect.stringMatching(/./), expect.stringMatching(/^\/validate\/\w{32}$/)])
+      await upgrade()
+      expect(await filled()).toEqual(own)
+      expect(guard.log().match(/Registered this pod/g)).toHaveLength(1)
     },
   )
 

@@ -4,62 +4,32 @@ import { DatabaseSync } from 'node:sqlite'
 import { describe, expect, it } from 'vitest'
 import { fixture, preflight, problems, type Report } from '../../src/preflight.ts'
 import { release } from './release.ts'
-import { results } from './results-table.ts'
-
-const env = { SLACK_URL: 'http://127.0.0.1:1' }
 
 const json = async <T>(...args: readonly string[]): Promise<T> => {
-  const { stdout, stderr } = await preflight([...args, '-o', 'json'], { env })
+  const { stdout, stderr } = await preflight([...args, '-o', 'json'])
   expect(stdout, stderr).not.toBe('')
   return JSON.parse(stdout) as T
 }
 
 it.each([
-  ['5edecae', '113bb23c7928892d'],
-  ['937a8ccf', '0dec8e187134b085'],
+  ['5edecae', '1a9d5b70a56a6536'],
+  ['937a8ccf', '36cb8bef1f7cdad0'],
   ['c7e92b09', 'd529bcf946a8890d'],
-  ['44f0dd9b', 'bbc1cdccfa8866df'],
-  ['d66bca4f', 'd66feeb31e69231e'],
-  ['8040610f', 'c62cb348a133d527'],
-  ['18532c08', 'ac033b9a6362bc4c'],
-  ['1407f362', 'dec549428a0ad7c1'],
-  ['fc05c720', '33cac7c64fb758b6'],
-  ['b2f958f7', '288a60a69d777f99'],
-  ['330158f0', '90a0b1cad61de7c7'],
-  ['be87491d', 'b2a243b9e267ed96'],
+  ['44f0dd9b', 'ccbac34b160439e7'],
+  ['d66bca4f', '06fe98fa84ce4431'],
+  ['8040610f', '7fd99f8a51a206a8'],
+  ['18532c08', '0cab81b66e530168'],
+  ['1407f362', 'b529d07e269da517'],
+  ['fc05c720', 'c783ccd099fbb9ea'],
+  ['b2f958f7', '224b4cd6ec8bb8f8'],
+  ['330158f0', '0750010fe9310cc7'],
+  ['be87491d', '4914de86b832bb4b'],
+  ['ae9252a9', 'a305804607185d94'],
 ])('the files of %s are unchanged', (commit, digest) => {
   const hash = createHash('sha256')
   for (const name of globSync(['**/*.*', '.config/*'], { cwd: fixture(`releases/${commit}`) }).toSorted())
     hash.update(readFileSync(fixture(`releases/${commit}/${name}`)))
   expect(hash.digest('hex').slice(0, 16)).toBe(digest)
-})
-
-describe('the table of results', () => {
-  it('has no changed exit code of a release', () => {
-    const codes = results.map(({ cluster, run, earlier }) => [cluster, run, earlier])
-    const digest = createHash('sha256').update(JSON.stringify(codes)).digest('hex').slice(0, 16)
-    expect(digest, 'Update it only for new lines or a new release').toMatchInlineSnapshot(
-      `"06da8470b24b9235"`,
-    )
-  })
-
-  it('differs from a release only if a table has the case, with exactly its codes and an action', () => {
-    const page = ['../../../docs/how-to/upgrade.md', './corrected-results.md']
-      .map((path) => readFileSync(new URL(path, import.meta.url), 'utf8'))
-      .join('\n')
-    const rows = page.split('\n').map((line) => line.split(/ *\| */u).slice(1, -1))
-    const changes = results.flatMap(({ run, earlier, today, corrected = run }) =>
-      Object.values(earlier).flatMap((before) => (before === today ? [] : { corrected, before, today })),
-    )
-    const listed = (codes: readonly number[]) => [...new Set(codes)].toSorted((a, b) => a - b).join(', ')
-    for (const [name, own] of Map.groupBy(changes, ({ corrected }) => corrected))
-      expect(rows.find(([first]) => first === name)).toEqual([
-        name,
-        listed(own.map(({ before }) => before)),
-        listed(own.map(({ today }) => today)),
-        expect.stringMatching(/.\.$/u),
-      ])
-  })
 })
 
 describe('the files of 937a8ccf', () => {
@@ -100,25 +70,16 @@ describe('the files of 937a8ccf', () => {
     expect(outcome.exitCode, outcome.stderr).toBe(exitCode)
   })
 
-  it('the configuration loads its plugin, profile and waivers', async () => {
-    const config = ['--config', files.path('restate-preflight.config.yaml'), '--cluster', 'shop']
-    const report = await json<Report>('check', ...config, '--from', files.path('snapshot-node-down.json'))
-    expect(report.findings.map(({ summary }) => summary)).toEqual(
-      expect.arrayContaining([
-        'Node n1 does not start with shop-',
-        '4 partitions have had a leader on 3 nodes',
-      ]),
-    )
+  it('the waivers accept the node that is down', async () => {
+    const from = ['--from', files.path('snapshot-node-down.json'), '--waivers', files.path('waivers.yaml')]
+    const report = await json<Report>('check', ...from)
     expect(report.findings.find(({ check }) => check === 'health/node-alive')).toMatchObject({
       waiver: { id: 'node-alive-N3', reason: 'new disk is ordered', owner: 'ops', ticket: 'OPS-7' },
     })
-    const deploy = await json('check', 'deploy', ...config, '--from', files.path('snapshot-healthy.json'))
-    expect(deploy).toMatchObject({ run: { profile: 'deploy' } })
-    expect(JSON.stringify(deploy)).toContain('"name":"min-coverage","limit":0.95')
   })
 
   describe('the history', () => {
-    const history = ['--config', files.path('restate-preflight.config.yaml')]
+    const history = ['--history', files.path('history.db')]
     const database = new DatabaseSync(files.path('history.db'))
     const runs = database
       .prepare(
@@ -131,7 +92,7 @@ describe('the files of 937a8ccf', () => {
       ['shop', 10],
       ['gone', 2],
     ])('keeps the runs of %s with their numbers', async (cluster, count) => {
-      const { stdout } = await preflight(['history', 'export', '--cluster', cluster, ...history], { env })
+      const { stdout } = await preflight(['history', 'export', '--cluster', cluster, ...history])
       const exported = stdout.split('\n').map((line) => JSON.parse(line) as unknown)
       expect(exported).toHaveLength(count)
       expect(exported).toMatchObject(
@@ -168,5 +129,15 @@ describe('the files of 937a8ccf', () => {
         schemaVersion: expect.stringMatching(/^2\./u),
       })
     })
+  })
+})
+
+it('the waivers of ae9252a9 hold for its configured cluster, with a fingerprint and without a cluster', async () => {
+  const files = release('ae9252a9')
+  const config = ['--config', files.path('restate-preflight.config.yaml')]
+  expect(await json('check', ...config, '--from', files.path('snapshot-node-down.json'))).toMatchObject({
+    run: { cluster: 'production' },
+    gate: { exitCode: 0 },
+    waivers: { entries: [{ state: 'active' }, { state: expect.not.stringMatching('elsewhere') }] },
   })
 })

@@ -1,19 +1,14 @@
 import { readFileSync } from 'node:fs'
 import { parse } from 'yaml'
 
-/** A command line of `fixtures/releases/results.yaml`, with its exit codes. */
+/** A command line of `fixtures/releases/results.yaml`, with its exit code. */
 export interface Result {
   readonly cluster: string
   readonly run: string
-  /** By release. */
-  readonly earlier: Readonly<Record<string, number>>
-  readonly today: number
-  /** The title of its line on the upgrade page, or in `corrected-results.md`. */
-  readonly corrected: string | undefined
+  readonly exitCode: number
 }
 
 interface Table {
-  readonly releases: readonly string[]
   readonly files: Readonly<Record<string, string>>
   readonly clusters: Readonly<Record<string, string>>
 }
@@ -23,13 +18,8 @@ const table = parse(
 ) as Table
 
 const resultOf = (cluster: string, line: string): Result => {
-  const [numbers = '', run = '', corrected] = line.split(/ {2}(?:# )?/u)
-  const codes = numbers.split(' ').map(Number)
-  if (codes.length !== table.releases.length + 1) throw new Error(`Wrong number of exit codes: ${line}`)
-  const earlier = table.releases
-    .map((release, index) => [release, Number(codes[index])] as const)
-    .filter(([, code]) => !Number.isNaN(code))
-  return { cluster, run, earlier: Object.fromEntries(earlier), today: Number(codes.at(-1)), corrected }
+  const [code = '', run = ''] = line.split('  ')
+  return { cluster, run, exitCode: Number(code) }
 }
 
 /** The files in the working directory of the commands, by name. */

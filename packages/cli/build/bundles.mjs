@@ -44,7 +44,8 @@ export async function bundleApi() {
   const api = await Array.fromAsync(glob('src/api/**/*.ts', { exclude: ['**/*.test.ts'] }))
   const { metafile } = await build({
     ...common,
-    entryPoints: ['src/compat/plugin-api.ts', ...api],
+    entryPoints: api,
+    outbase: 'src',
     outdir: 'dist',
     splitting: true,
     format: 'esm',

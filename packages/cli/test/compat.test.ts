@@ -18,8 +18,6 @@ beforeEach(() => {
 
 const translate = async (line: string): Promise<string> =>
   (await import('../src/dispatch/command-line.ts')).translateCommandLine(line.split(' ')).join(' ')
-const translateConfig = async (config: object): Promise<unknown> =>
-  (await import('../src/compat/config.ts')).translateConfig(config, { file: '/etc/a.yaml', label: 'a.yaml' })
 const release = (name: string): Buffer =>
   readFileSync(new URL(`../../../e2e/fixtures/releases/5edecae/${name}`, import.meta.url))
 
@@ -80,67 +78,6 @@ describe('an earlier command line', () => {
       code: 'RP1040',
       actions: [{ text: expect.stringContaining(advice) }],
     })
-  })
-})
-
-describe('an earlier configuration', () => {
-  it('loses the removed settings, and gets units', async () => {
-    const profile = { timeout: 9000, gateOn: 'new', skip: ['waivers/*'], policy: { maxAge: 60_000 } }
-    const config = await translateConfig({
-      isolate: false,
-      installedPlugins: true,
-      baseline: 'b.json',
-      gateOn: 'all',
-      connectTimeout: 100,
-      rpcTimeout: '5s',
-      timeout: 30_000,
-      concurrency: 4,
-      serve: { interval: 10_000 },
-      checks: { 'waivers/in-use': 'off', 'health/node-alive': 'low' },
-      profiles: { deploy: profile },
-    })
-    expect(config).toStrictEqual({
-      connectTimeout: '100ms',
-      rpcTimeout: '5s',
-      timeout: '30000ms',
-      concurrency: 4,
-      serve: { interval: '10000ms' },
-      checks: { 'health/node-alive': 'low' },
-      profiles: { deploy: { timeout: '9000ms', skip: [], policy: { maxAge: '60000ms' } } },
-    })
-    expect(stderr).toContain('Deprecated: a.yaml: profiles.deploy.policy.maxAge without a unit.')
-  })
-
-  it('keeps invalid values for the validation', async () => {
-    const config = { timeout: -1, profiles: { a: null }, checks: [], plugins: 5, baseline: 5, isolated: true }
-    expect(await translateConfig(config)).toStrictEqual(config)
-    expect(stderr).toBe('')
-  })
-
-  it('is refused if a plugin is a program', async () => {
-    await expect(translateConfig({ plugins: ['exec:./acme'] })).rejects.toMatchObject({ code: 'RP1040' })
-  })
-
-  it('has a lower priority than profiles, variables and flags', async () => {
-    const { baselineFile, gatesOnNew } = await import('../src/compat/earlier-settings.ts')
-    const { translateEnvironment } = await import('../src/dispatch/command-line.ts')
-    const profiles = { base: { gateOn: 'all' }, strict: { extends: 'base' }, audit: { extends: 'audit' } }
-    await translateConfig({ baseline: 'file.json', gateOn: 'new', profiles })
-    expect([baselineFile(), gatesOnNew('audit'), gatesOnNew('strict')]).toEqual([
-      '/etc/file.json',
-      true,
-      false,
-    ])
-    const env = {
-      RESTATE_PREFLIGHT_BASELINE: 'env.json',
-      RESTATE_PREFLIGHT_GATE_ON: 'new',
-      RESTATE_PREFLIGHT_RPC_TIMEOUT: '500',
-    }
-    translateEnvironment(env)
-    expect(env.RESTATE_PREFLIGHT_RPC_TIMEOUT).toBe('500ms')
-    expect([baselineFile(), gatesOnNew('strict')]).toEqual(['env.json', true])
-    await translate('check --baseline flag.json --gate-on all')
-    expect([baselineFile(), gatesOnNew('audit')]).toEqual(['flag.json', false])
   })
 })
 

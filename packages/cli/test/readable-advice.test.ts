@@ -27,10 +27,9 @@ const places = ['Cart', 'Checkout'].map((service) => ({
 const queries: readonly CallQuery[] = [
   { places, asOf },
   { places, asOf, failing: true, withError: true, codes: ['RT0010', null] },
-  { places, seenAt: asOf, failing: true },
+  { places, failing: true },
   {
     places,
-    seenAt: asOf,
     statuses: ['running'],
     idleSeconds: 10,
     withoutWaiting: true,

@@ -45,8 +45,6 @@ export interface LoadOptions {
   readonly env: Environment
   /** Timeout for loading a module. Default: 10 s. */
   readonly limitMs?: number
-  /** Rewrites the content of the file before it is validated. Its variables are already replaced. Not called if there is no file. */
-  readonly translate?: (value: unknown, source: ConfigSource) => unknown
 }
 
 const loadLimitMs = 10_000
@@ -108,7 +106,6 @@ const findConfig = async ({
   path,
   env,
   limitMs = loadLimitMs,
-  translate = (value) => value,
 }: LoadOptions): Promise<InspectedConfig> => {
   const given = path ?? (env['RESTATE_PREFLIGHT_CONFIG'] || undefined)
   const candidates = given === undefined ? findConfigFiles(cwd, env) : [resolve(cwd, given)]
@@ -121,7 +118,7 @@ const findConfig = async ({
     const value = withoutExtensions(parsed.value ?? {})
     // Modules can read process.env themselves.
     const expanded = source.text === null ? { value, mistakes: [] } : withVariables(value, env)
-    const config = await translate(expanded.value, source)
+    const config = expanded.value
     const { configMistakes } = await import('./validation/config-schema.ts')
     const unset = new Set(expanded.mistakes.map(({ path }) => formatPath(path)))
     const mistakes = [

@@ -56,13 +56,6 @@ clusters:
     })
   })
 
-  it('through a translation', async () => {
-    await using folder = await folderWith({ 'a.yaml': 'old: low\n' })
-    const translate = (value: unknown): unknown => ({ failOn: (value as { old: string }).old })
-    const { config } = await loadConfig({ cwd: folder.path, path: 'a.yaml', env: folder.env, translate })
-    expect(config).toEqual({ failOn: 'low' })
-  })
-
   it('without running or parsing the files of other tools', async () => {
     await using folder = await folderWith({
       '.config/config.mjs':

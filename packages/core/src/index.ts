@@ -19,7 +19,6 @@ export {
   type ReportFunction,
   type TextDetails,
 } from './checks/check.ts'
-export { backlogOf } from './cluster/leader-progress.ts'
 export {
   type AbortSignalLike,
   type CollectorContext,

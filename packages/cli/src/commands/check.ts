@@ -7,7 +7,6 @@ import { PreflightCommand } from '../running/base-command.ts'
 import { checkTarget } from '../check/check-target.ts'
 import { type HeldNotices, holdNotices } from '../output/notices.ts'
 import { startRun } from '../running/command-run.ts'
-import { formatsFor } from '../compat/formats.ts'
 import {
   acceptanceFlags,
   allFlag,
@@ -98,7 +97,7 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     const loaded = await this.readConfig(flags)
     if (flags.all) return await this.checkAll(loaded, flags, argv, notices)
     const given = this.settingsOfWords(loaded, flags, argv)
-    const outputs = parseOutputs(given.output, formatsFor(given.output))
+    const outputs = parseOutputs(given.output, formatNames)
     const prepared = await prepare(loaded, given)
     const settings = flags.from === undefined ? await withTargetFor(prepared.plan, given) : given
     const earlier = flags.since === undefined ? undefined : await readRecording(flags.since)

@@ -1,7 +1,6 @@
 import { inspectConfig } from '@restate-preflight/config'
 import { counted } from '@restate-preflight/core'
 import { PreflightCommand } from '../running/base-command.ts'
-import { translateConfig } from '../compat/config.ts'
 import { validConfig } from '../plugins/config-problems.ts'
 import { configFlags } from '../flags/flags.ts'
 import { policyWords } from '../settings/policy-words.ts'
@@ -20,12 +19,7 @@ export default class ConfigValidate extends PreflightCommand {
     const { flags } = await this.parse(ConfigValidate)
     keepStdoutForOutput()
     const loaded = await validConfig(
-      await inspectConfig({
-        cwd: process.cwd(),
-        env: process.env,
-        path: flags.config,
-        translate: translateConfig,
-      }),
+      await inspectConfig({ cwd: process.cwd(), env: process.env, path: flags.config }),
     )
     const selected = this.settingsFrom(loaded, flags)
     // A required option may only be set for each cluster.

@@ -1,7 +1,6 @@
 import { nearestWord } from '@restate-preflight/config'
 import { PreflightError, type Plugin } from '@restate-preflight/core'
 import { composeCheckPage, pluginOf } from '@restate-preflight/core/host'
-import { withoutStoredHeader } from '../compat/plugins.ts'
 
 /** The documentation of a check as Markdown; null if no plugin has this check. */
 export const checkPage = async (plugins: readonly Plugin[], id: string): Promise<string | null> => {
@@ -9,7 +8,7 @@ export const checkPage = async (plugins: readonly Plugin[], id: string): Promise
   if (check === undefined) return null
   const plugin = plugins.find(({ namespace }) => namespace === pluginOf(id))
   const text = await plugin?.page?.(id)
-  return readablePage(composeCheckPage(check, withoutStoredHeader(text ?? '')))
+  return readablePage(composeCheckPage(check, text ?? ''))
 }
 
 /** The ids of all checks. */

@@ -12,7 +12,7 @@ import {
 import { type Config, PreflightError, type Plugin } from '@restate-preflight/core'
 import { collectorsOf } from '@restate-preflight/core/host'
 import { planChecks } from '@restate-preflight/engine'
-import { formatsFor } from '../compat/formats.ts'
+import { formatNames } from '@restate-preflight/reporters/formats'
 import { loadConfiguredPlugins } from './configured-plugins.ts'
 
 /**
@@ -24,7 +24,7 @@ export const validConfig = async ({ mistakes, ...loaded }: InspectedConfig): Pro
   const { config, directory, source } = loaded
   const found = [
     ...mistakes,
-    ...outputMistakes(config, formatsFor(config.output)),
+    ...outputMistakes(config, formatNames),
     ...(await clusterMistakes(config, directory)),
   ]
   // Without all plugins, it is unknown which checks exist.

@@ -4,7 +4,6 @@ import type { Plugin } from '@restate-preflight/core'
 import { isBuiltin } from '@restate-preflight/core/host'
 import { loadPlugins, type PluginHost } from '@restate-preflight/engine'
 import { notify } from '../output/notices.ts'
-import { translatePlugin } from '../compat/plugins.ts'
 import { builtinPlugins } from './builtin-plugins.ts'
 import { strayErrors } from './stray-errors.ts'
 
@@ -37,5 +36,4 @@ export const pluginHost = ({ pluginDirectory, importDirectories = [] }: Settings
   baseDir: pluginDirectory,
   otherDirs: [...importDirectories, import.meta.dirname],
   builtin: builtinPlugins,
-  translate: translatePlugin,
 })

@@ -24,7 +24,7 @@ import {
 } from '@restate-preflight/config'
 import { checkIds } from '../help/check-page.ts'
 import { loadConfiguredPlugins } from './configured-plugins.ts'
-import { keepOnceCheap } from './costly-on-demand.ts'
+import { findDemandedChecks } from './costly-on-demand.ts'
 import { strayErrors } from './stray-errors.ts'
 import { customChecksIn, enforcesCustomChecks, enforcing, requireCustomChecks } from './custom-plugins.ts'
 import { withBaseline } from '../compat/files.ts'
@@ -79,7 +79,7 @@ export const prepare = async (
       counted,
       settings: checks,
       costly: costly || all,
-      affordable: [...affordable, ...keepOnceCheap(settings, plugins)],
+      affordable: [...affordable, ...findDemandedChecks(settings, plugins)],
       onRequest: all,
       forStep,
       read,

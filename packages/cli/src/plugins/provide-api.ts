@@ -1,6 +1,5 @@
 import module from 'node:module'
 import { codeOf } from '@restate-preflight/core/host'
-import { earlierApiUrl } from '../compat/plugins.ts'
 
 /**
  * Lets plugins and configuration files import `restate-preflight` where it is not installed, for example with a global command or in
@@ -11,8 +10,6 @@ export const provideApi = (): void => {
   if (!Object.hasOwn(module, 'registerHooks')) return
   module.registerHooks({
     resolve: (specifier, context, nextResolve) => {
-      const url = earlierApiUrl(specifier)
-      if (url !== null) return { url, shortCircuit: true }
       if (!ownPackage.test(specifier) || context.parentURL === import.meta.url)
         return nextResolve(specifier, context)
       try {

@@ -4,11 +4,12 @@ import type { ReporterOptions } from '@restate-preflight/reporters'
 import {
   type AllClustersFormat,
   allClustersFormats,
+  type FormatName,
+  formatOf,
   formats,
   printable,
 } from '@restate-preflight/reporters/formats'
 import { checkPage } from '../help/check-page.ts'
-import { type AnyFormat, anyFormatOf } from '../compat/formats.ts'
 import { describeError, exitCodeFor } from '../running/errors.ts'
 import type { OutputFlags } from '../flags/flags.ts'
 import { writeOutput, type Output } from '../output/outputs.ts'
@@ -25,7 +26,7 @@ interface FormatContext {
 
 /** Sets the exit code of a report, and writes it in all requested formats. Prints and returns the errors. */
 export const publishReport = async (
-  outputs: readonly Output<AnyFormat>[],
+  outputs: readonly Output<FormatName>[],
   report: Report,
   context: Omit<FormatContext, 'stdout' | 'env'>,
 ): Promise<readonly unknown[]> => {
@@ -38,7 +39,7 @@ export const publishReport = async (
 
 /** Writes a report in all requested formats and returns the errors. A failed format does not prevent the others. */
 export const writeFormats = (
-  outputs: readonly Output<AnyFormat>[],
+  outputs: readonly Output<FormatName>[],
   report: Report,
   context: FormatContext,
 ): Promise<readonly unknown[]> => writeEach(outputs, (output) => writeFormat(output, report, context))
@@ -109,11 +110,11 @@ export const sayUnwritten = (failures: readonly unknown[], stderr: StreamTraits)
 }
 
 const writeFormat = async (
-  { format, file }: Output<AnyFormat>,
+  { format, file }: Output<FormatName>,
   report: Report,
   context: FormatContext,
 ): Promise<void> => {
-  const { load, withPages = false } = anyFormatOf(format)
+  const { load, withPages = false } = formatOf(format)
   const reporter = await load()
   const options = optionsFor(file, context)
   const pages = withPages ? await pagesOf(report, context.plugins) : new Map<string, string>()

@@ -10,10 +10,8 @@ import {
   type SettingFlags,
   type Settings,
 } from '@restate-preflight/config'
-import { printable } from '@restate-preflight/reporters/formats'
+import { formatNames, printable } from '@restate-preflight/reporters/formats'
 import { meaningOfWords } from '../flags/check-words.ts'
-import { translateConfig } from '../compat/config.ts'
-import { formatsFor } from '../compat/formats.ts'
 import { ownShell } from '../connect/admin-token.ts'
 import { adminUrlOfCli } from '../connect/restate-cli.ts'
 import { blamedOnSavedFiles } from '../saved/suspects.ts'
@@ -54,13 +52,8 @@ export abstract class PreflightCommand extends Command {
   protected async readConfig(flags: Flags): Promise<LoadedConfig> {
     // Not earlier, because oclif logs help and versions.
     keepStdoutForOutput()
-    const loaded = await loadConfig({
-      cwd: process.cwd(),
-      env: process.env,
-      path: flags.config,
-      translate: translateConfig,
-    })
-    await validateOutput(loaded, formatsFor(loaded.config.output))
+    const loaded = await loadConfig({ cwd: process.cwd(), env: process.env, path: flags.config })
+    await validateOutput(loaded, formatNames)
     this.warnAbout(loaded, flags, [])
     return loaded
   }

@@ -26,7 +26,6 @@ export const withWaivers = (
     return taken.has(entry.id) ? [...own, `${file} already has a waiver with the ID ${entry.id}`] : own
   })
   if (mistakes.length > 0) throw new PreflightError('RP1015', mistakes.join('\n'), { target: file })
-  // Existing files get no marker, so that versions without it can still read them.
   if (document.contents === null) document.set('version', waiversVersion)
   if (waivers.length === 0) document.set('waivers', document.createNode(entries))
   else for (const entry of entries) listIn(document, file).add(document.createNode(entry))

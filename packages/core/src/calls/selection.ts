@@ -55,8 +55,6 @@ export interface CallQuery {
   readonly withoutSteps?: boolean
   /** Only calls that lock a key, and wait for a call that needs it. */
   readonly deadlocked?: boolean
-  /** Has no effect, and is accepted for earlier plugins. */
-  readonly seenAt?: Instant | undefined
   /** The same calls after a step has paused them. Conditions on their status or progress need the pause of `changeCalls`, which saves their IDs. */
   readonly afterPause?: boolean
 }

@@ -235,10 +235,6 @@ export interface CheckSettings<FactName extends string = string> {
    */
   readonly isOneProblem?: boolean
   /**
-   * Accepted for existing checks, and has no effect. To tell a stuck leader from a busy one, read `facts.stuckLeaders`.
-   */
-  readonly findsStuckPartitions?: boolean
-  /**
    * Error codes of unavailable facts that a finding of this check explains. Checks that are unknown because of such an error are listed
    * under the finding. For a check per node, only errors about that node are included.
    */
@@ -275,7 +271,6 @@ const defaults = {
   absence: {},
   transitional: false,
   isOneProblem: false,
-  findsStuckPartitions: false,
   explains: [],
   explainsOutages: [],
 } as const satisfies Partial<Check>

@@ -21,8 +21,6 @@ export interface PluginHost {
   readonly builtin: { readonly [name: string]: () => Promise<Plugin> }
   /** Timeout for importing a plugin, in milliseconds. Default 10000. */
   readonly limitMs?: number
-  /** Rewrites a plugin that is not built in before it is validated. */
-  readonly translate?: (plugin: unknown, specifier: string) => Promise<unknown>
 }
 
 /** The import of a plugin should only define it. */
@@ -38,15 +36,14 @@ export const loadPlugins = (
 ): Promise<readonly Plugin[]> => Promise.all(specifiers.map((specifier) => loadPlugin(specifier, host)))
 
 const loadPlugin = async (specifier: PluginSpecifier, host: PluginHost): Promise<Plugin> => {
-  const translated = async (value: unknown, name: string): Promise<Plugin> =>
-    acceptPlugin((await host.translate?.(value, name)) ?? value, name, isVersionRange)
-  if (typeof specifier !== 'string') return translated(specifier, nameOf(specifier))
+  if (typeof specifier !== 'string') return acceptPlugin(specifier, nameOf(specifier), isVersionRange)
   const builtin = host.builtin[specifier]
   if (builtin !== undefined) return builtin()
   const module = await importWithin(host.limitMs ?? loadLimitMs, await pluginFile(specifier, host), specifier)
-  return translated(
+  return acceptPlugin(
     module['default'] ?? module['plugin'] ?? ('apiVersion' in module ? module : undefined),
     specifier,
+    isVersionRange,
   )
 }
 

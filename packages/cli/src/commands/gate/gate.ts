@@ -4,7 +4,6 @@ import { PreflightError } from '@restate-preflight/core'
 import { shellWord } from '@restate-preflight/core/host'
 import { formatNames } from '@restate-preflight/reporters/formats'
 import { prepareForGate } from '../../plugins/prepare.ts'
-import { formatsFor } from '../../compat/formats.ts'
 import { splitAtDashes } from '../../flags/dashes.ts'
 import { durationOf } from '../../flags/flag-values.ts'
 import {
@@ -98,8 +97,7 @@ export default class Gate extends PreflightCommand {
     using notices = holdNotices(flags.problems)
     const loaded = await this.readConfig(flags)
     const settings = this.settingsOfWords(loaded, flags, argv)
-    const outputs =
-      settings.output.length === 0 ? [] : parseOutputs(settings.output, formatsFor(settings.output))
+    const outputs = settings.output.length === 0 ? [] : parseOutputs(settings.output, formatNames)
     const prepared = await prepareForGate(loaded, settings).catch((error: unknown) => {
       throw hasDashes ? error : withDashesHint(error, argv)
     })

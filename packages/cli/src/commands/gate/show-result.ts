@@ -2,7 +2,7 @@ import type { Plugin } from '@restate-preflight/core'
 import { elapsed, minuteOf } from '@restate-preflight/core/host'
 import { type Report, systemClock } from '@restate-preflight/engine'
 import { printable } from '@restate-preflight/reporters/formats'
-import type { AnyFormat } from '../../compat/formats.ts'
+import type { FormatName } from '@restate-preflight/reporters/formats'
 import type { OutputFlags } from '../../flags/flags.ts'
 import type { Output } from '../../output/outputs.ts'
 import { outputFailure } from '../../output/standard-streams.ts'
@@ -22,7 +22,7 @@ interface ResultContext {
 
 /** Writes the outputs, and prints the report to stderr. Returns false if a pass could not be written: nothing is deployed without its record. */
 export const showResult = async (
-  outputs: readonly Output<AnyFormat>[],
+  outputs: readonly Output<FormatName>[],
   report: Report,
   { flags, plugins, program }: ResultContext,
 ): Promise<boolean> => {

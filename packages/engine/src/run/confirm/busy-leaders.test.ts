@@ -64,13 +64,12 @@ describe('a run with a leader that may be stuck or busy', () => {
     expect(report.gate).toMatchObject({ passed: false, exitCode: 3 })
   })
 
-  it('confirms the findings of a check with `findsStuckPartitions` like any others', async () => {
+  it('confirms the findings of a custom check about progress like any others', async () => {
     const check = defineCheck({
       id: 'test/own',
       should: 'N1 makes progress',
       severity: 'high',
       facts: { ident: facts.ident },
-      findsStuckPartitions: true,
       unchanged: ['done'],
       messages: { stuck: { summary: 'stuck at {done}' } },
       run({ read, report }) {

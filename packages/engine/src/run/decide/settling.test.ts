@@ -1,4 +1,4 @@
-import { backlogOf, defineCheck, facts, type Check, type Snapshot } from '@restate-preflight/core'
+import { defineCheck, facts, type Check, type Snapshot } from '@restate-preflight/core'
 import { clusterBuilder, seeingDead, testTime, type ClusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { runChecks } from '../run.ts'
@@ -290,7 +290,12 @@ describe('a judgement that later snapshots contradict', () => {
         const replicas = [...facts.views.values()].flatMap(({ nodes }) =>
           nodes.flatMap((node) => (node.state === 'alive' ? node.partitions : [])),
         )
-        if (replicas.some((replica) => (backlogOf(replica) ?? 0n) > 100n)) report('a partition is behind')
+        if (
+          replicas.some(
+            ({ targetTailLsn, lastAppliedLsn }) => Number(targetTailLsn) - Number(lastAppliedLsn) > 100,
+          )
+        )
+          report('a partition is behind')
       },
     })
     /** The leaders apply 5 records between the snapshots. */
