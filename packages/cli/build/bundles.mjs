@@ -10,7 +10,7 @@ export async function bundleCommand() {
   const options = {
     ...common,
     format: 'cjs',
-    plugins: [separateParts(parts), lazyExports, protoLoader, unusedResources],
+    plugins: [separateParts(parts), lazyExports, unusedLoaders, unusedResources],
   }
   const builds = [
     await build({
@@ -49,7 +49,7 @@ export async function bundleApi() {
     outdir: 'dist',
     splitting: true,
     format: 'esm',
-    plugins: [lazyExports, protoLoader],
+    plugins: [lazyExports, unusedLoaders],
     // Some dependencies are CommonJS and use what ES modules do not have.
     banner: {
       js: `import { createRequire as __createRequire } from 'node:module'
@@ -83,7 +83,7 @@ const olderNode = `if (parseInt(globalThis.process.versions.node) < 24) require(
 
 /** Large libraries that most runs do not need. In the script, every run would read them. */
 const largeLibraries =
-  /^(?:@kubernetes\/client-node|cosmiconfig|execa|grpc-health-check|import-meta-resolve|kysely|markdown-it|pg|pg-boss|prom-client|undici|ws|yaml)(?:\/|$)/
+  /^(?:@kubernetes\/client-node|execa|grpc-health-check|import-meta-resolve|kysely|markdown-it|pg|pg-boss|prom-client|undici|ws|yaml)(?:\/|$)/
 
 /** These modules import files of the user. In a script, `import()` needs an experimental option. */
 const importers = /\/(?:import-file|load-module)\.ts$/
@@ -108,10 +108,14 @@ const separateParts = (parts) => ({
   },
 })
 
-/** Only the health service of `serve` uses the loader for .proto files, and expects its file in its own package. */
-const protoLoader = {
-  name: 'proto-loader',
+/** Leaves out loaders that are never called. Only the health service of `serve` uses the loader for .proto files, and expects its file in its own package. */
+const unusedLoaders = {
+  name: 'unused-loaders',
   setup: ({ onLoad, onResolve }) => {
+    // cosmiconfig needs it only for its own loader of YAML.
+    onResolve({ filter: /^js-yaml$/ }, ({ importer, path }) =>
+      importer.includes('cosmiconfig') ? { path, external: true } : undefined,
+    )
     // grpc-js needs it only to describe its own channels.
     onResolve({ filter: /^@grpc\/proto-loader$/ }, ({ importer, path }) =>
       importer.includes('grpc-health-check') ? undefined : { path, external: true },

@@ -1,8 +1,6 @@
-import { readdirSync, statSync } from 'node:fs'
+import { existsSync, readdirSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { basename, dirname, join, resolve, sep } from 'node:path'
-import { configLimits } from './file/limits.ts'
-import { readTextFile } from './file/read-file.ts'
 
 export type Environment = { readonly [name: string]: string | undefined }
 
@@ -27,39 +25,56 @@ const searchPlaces = [
 /** For the folder of the user configuration, which contains nothing else. */
 const userSearchPlaces = [...dataExtensions, ...moduleExtensions].map((extension) => `config.${extension}`)
 
+/** One search of cosmiconfig. */
+export interface Search {
+  readonly folder: string
+  /** In order of priority. */
+  readonly names: readonly string[]
+}
+
 /**
- * The files that may contain a configuration, nearest first. Only reads file names (and the key in a package.json), so that a run
- * without a configuration does not load any parser.
+ * Where to search for a configuration, in order of priority.
  *
- * Searches the working directory and its parents up to the root of the repository, or else up to the home directory. Outside of both,
+ * These are the working directory and its parents up to the root of the repository, or else up to the home directory. Outside of both,
  * only the working directory is searched, because a configuration can run code, and other users can write to a shared parent such as
- * a temporary directory. They can also create a `.git` there, so it does not count. The user configuration comes next.
- * The last places must not take priority from a file that an earlier release finds.
+ * a temporary directory. They can also create a `.git` there, so it does not count. The strategies of cosmiconfig have no such limit.
  */
-export const findConfigFiles = (cwd: string, env: Environment): readonly string[] => {
+export const planSearches = (cwd: string, env: Environment): readonly Search[] => {
   const home = resolve(env['HOME'] || env['USERPROFILE'] || homedir())
   const userFolder = join(env['XDG_CONFIG_HOME'] || env['APPDATA'] || join(home, '.config'), moduleName)
   const folders = projectFolders(resolve(cwd), home)
   return [
-    ...folders.flatMap((folder) => filesIn(folder, searchPlaces)),
-    ...filesIn(userFolder, userSearchPlaces),
-    ...folders.flatMap((folder) => filesIn(join(folder, '.config'), rcNames)),
-    ...filesIn(userFolder, ['config']),
+    ...folders.map((folder) => ({ folder, names: searchPlaces })),
+    { folder: userFolder, names: userSearchPlaces },
+    ...folders.map((folder) => ({ folder: join(folder, '.config'), names: rcNames })),
+    { folder: userFolder, names: ['config'] },
   ]
 }
 
+/** The files that a search would open. */
+export const listCandidates = ({ folder, names }: Search): readonly string[] =>
+  names.map((name) => join(folder, name)).filter(existsSync)
+
 /** The files that may contain the configuration of this folder itself. */
 export const configFilesIn = (folder: string): readonly string[] => [
-  ...filesIn(folder, searchPlaces),
-  ...filesIn(join(folder, '.config'), rcNames),
+  ...listCandidates({ folder, names: searchPlaces }),
+  ...listCandidates({ folder: join(folder, '.config'), names: rcNames }),
 ]
 
-/** A file in this folder that is named like a configuration, but is not searched for. A JSON file with such a name is usually a report. */
-export const findMisnamedFile = (folder: string): string | undefined =>
-  filesIn(
-    folder,
-    ['yaml', 'yml'].flatMap((extension) => [`${moduleName}.${extension}`, `.${moduleName}.${extension}`]),
-  )[0]
+/** A JSON file with such a name is usually a report. */
+const misnamed = ['yaml', 'yml'].flatMap((extension) => [
+  `${moduleName}.${extension}`,
+  `.${moduleName}.${extension}`,
+])
+
+/** A file in this folder that is named like a configuration, but is not searched for. */
+export const findMisnamedFile = (folder: string): string | undefined => {
+  const similar = [...misnamed, ...searchPlaces.slice(1)]
+  const found = namesIn(folder).find(
+    (name) => similar.includes(name.toLowerCase()) && !searchPlaces.includes(name),
+  )
+  return found && join(folder, found)
+}
 
 /** A file in a `.config` folder that loses to the used file, although that is not nearer. */
 export const hiddenBy = (used: string, files: readonly string[]): string | undefined =>
@@ -76,7 +91,7 @@ const projectFolders = (start: string, home: string): readonly string[] => {
     if (path !== start && isShared(path)) break
     found.push(path)
     // Without a home directory, `home` is the root, which contains the folders of all users.
-    if (namesIn(path).includes('.git') || (path === home && dirname(home) !== home)) return found
+    if (existsSync(join(path, '.git')) || (path === home && dirname(home) !== home)) return found
   }
   return [start]
 }
@@ -104,28 +119,5 @@ const namesIn = (path: string): readonly string[] => {
     return readdirSync(path)
   } catch {
     return []
-  }
-}
-
-/** Names match in any case. Of two names that differ only in case, the one in lower case comes first. */
-const filesIn = (folder: string, places: readonly string[]): readonly string[] => {
-  const names = namesIn(folder)
-  return places
-    .flatMap((place) =>
-      names
-        .filter((name) => name.toLowerCase() === place)
-        .toSorted()
-        .toReversed(),
-    )
-    .map((name) => join(folder, name))
-    .filter(mayHoldConfig)
-}
-
-const mayHoldConfig = (file: string): boolean => {
-  try {
-    if (basename(file).toLowerCase() !== 'package.json') return statSync(file).isFile()
-    return readTextFile(file, file, configLimits).includes(`"${moduleName}"`)
-  } catch {
-    return false
   }
 }

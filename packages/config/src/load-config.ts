@@ -3,13 +3,14 @@ import type { Config, PreflightError } from '@restate-preflight/core'
 import {
   type Environment,
   configFilesIn,
-  findConfigFiles,
   findMisnamedFile,
   hiddenBy,
+  listCandidates,
+  planSearches,
 } from './config-search.ts'
 import { withoutExtensions } from './file/extensions.ts'
 import type { FilesByPath } from './imports.ts'
-import { readConfig } from './read-config.ts'
+import { readConfig, searchConfig } from './read-config.ts'
 import { cronMistakes } from './schedules/schedules.ts'
 import type { Mistake } from './mistake.ts'
 import { type ConfigSource, formatPath, refusalOf } from './validation/refusal.ts'
@@ -72,8 +73,8 @@ export const loadConfig = async (options: LoadOptions): Promise<LoadedConfig> =>
 export const findOwnConfig = async (folder: string): Promise<string | undefined> => {
   for (const file of configFilesIn(folder)) {
     // A package.json also has the name of this tool among its dependencies.
-    if (basename(file).toLowerCase() !== 'package.json') return file
-    if ((await readConfig(file, folder, loadLimitMs)).value !== undefined) return file
+    if (basename(file) !== 'package.json') return file
+    if ((await readConfig(file, { cwd: folder, limitMs: loadLimitMs })).value !== undefined) return file
   }
   return undefined
 }
@@ -108,45 +109,46 @@ const findConfig = async ({
   limitMs = loadLimitMs,
 }: LoadOptions): Promise<InspectedConfig> => {
   const given = path ?? (env['RESTATE_PREFLIGHT_CONFIG'] || undefined)
-  const candidates = given === undefined ? findConfigFiles(cwd, env) : [resolve(cwd, given)]
+  const searches = given === undefined ? planSearches(cwd, env) : []
+  const parsed =
+    given === undefined
+      ? await searchConfig(searches, { cwd, limitMs })
+      : await readConfig(resolve(cwd, given), { cwd, limitMs })
   const misnamedFile = given === undefined ? findMisnamedFile(resolve(cwd)) : undefined
   const misnamed = misnamedFile === undefined ? {} : { misnamedFile }
-  for (const file of candidates) {
-    const parsed = await readConfig(file, cwd, limitMs)
-    if (parsed.value === undefined && given === undefined) continue
-    const { source } = parsed
-    const value = withoutExtensions(parsed.value ?? {})
-    // Modules can read process.env themselves.
-    const expanded = source.text === null ? { value, mistakes: [] } : withVariables(value, env)
-    const config = expanded.value
-    const { configMistakes } = await import('./validation/config-schema.ts')
-    const unset = new Set(expanded.mistakes.map(({ path }) => formatPath(path)))
-    const mistakes = [
-      ...expanded.mistakes,
-      ...[...configMistakes(config), ...(await cronMistakes(config))].filter(
-        ({ path }) => !unset.has(formatPath(path)),
-      ),
-    ]
-    const hiddenFile = hiddenBy(file, candidates)
+  if (parsed === undefined)
     return {
-      mistakes,
-      config: config as Config,
-      file: source.file,
-      directory: dirname(source.file),
-      origin: path !== undefined ? 'flag' : given !== undefined ? 'environment' : 'search',
-      source,
-      ...(hiddenFile !== undefined && { hiddenFile }),
-      ...(misnamedFile !== undefined && !configFilesIn(resolve(cwd)).includes(file) && misnamed),
-      ...(parsed.files && { files: parsed.files }),
+      mistakes: [],
+      config: {},
+      file: null,
+      directory: resolve(cwd),
+      origin: 'none',
+      source: null,
+      ...misnamed,
     }
-  }
+  const { source, files } = parsed
+  const value = withoutExtensions(parsed.value ?? {})
+  // Modules can read process.env themselves.
+  const expanded = source.text === null ? { value, mistakes: [] } : withVariables(value, env)
+  const config = expanded.value
+  const { configMistakes } = await import('./validation/config-schema.ts')
+  const unset = new Set(expanded.mistakes.map(({ path }) => formatPath(path)))
+  const mistakes = [
+    ...expanded.mistakes,
+    ...[...configMistakes(config), ...(await cronMistakes(config))].filter(
+      ({ path }) => !unset.has(formatPath(path)),
+    ),
+  ]
+  const hiddenFile = hiddenBy(source.file, searches.flatMap(listCandidates))
   return {
-    mistakes: [],
-    config: {},
-    file: null,
-    directory: resolve(cwd),
-    origin: 'none',
-    source: null,
-    ...misnamed,
+    mistakes,
+    config: config as Config,
+    file: source.file,
+    directory: dirname(source.file),
+    origin: path !== undefined ? 'flag' : given !== undefined ? 'environment' : 'search',
+    source,
+    ...(hiddenFile !== undefined && { hiddenFile }),
+    ...(misnamedFile !== undefined && !configFilesIn(resolve(cwd)).includes(source.file) && misnamed),
+    ...(files && { files }),
   }
 }

@@ -1,143 +1,136 @@
-import { readFileSync, statSync } from 'node:fs'
-import { basename, extname, dirname } from 'node:path'
-import { PreflightError } from '@restate-preflight/core'
-import { isRecord, unloadableOnThisNode } from '@restate-preflight/core/host'
-import { moduleName } from './config-search.ts'
-import { configLimits, type FileLimits, jsonCounter, pastLimit } from './file/limits.ts'
+import { statSync } from 'node:fs'
+import { basename, dirname } from 'node:path'
+import { isRecord } from '@restate-preflight/core/host'
+import type { CosmiconfigResult, PublicExplorer } from 'cosmiconfig'
+import { listCandidates, moduleName, type Search } from './config-search.ts'
+import { createExplorer } from './explorer.ts'
+import { configLimits, pastLimit } from './file/limits.ts'
 import { readTextFile } from './file/read-file.ts'
-import { type FilesByPath, type FileSettings, mergeFiles } from './imports.ts'
 import { locateImport } from './import-path.ts'
-import { loadModule } from './load-module.ts'
-import { jsonFailure, loadFailure, type ParseFailure } from './position/parse-failure.ts'
-import { type ConfigSource, formatPosition, shortPath } from './validation/refusal.ts'
+import { type FilesByPath, mergeFiles } from './imports.ts'
+import { isManifest, parseConfig, type ParsedFile, type ReadOptions, toConfigError } from './parse-config.ts'
+import { shortPath } from './validation/refusal.ts'
 
-/** The content of a configuration file, before it is validated. */
-export interface ParsedConfig {
-  /** Undefined if the file is blank, or a package.json without a configuration. */
-  readonly value: unknown
-  readonly source: ConfigSource
+/** The content of a configuration, before it is validated. */
+export interface ParsedConfig extends ParsedFile {
   /** Set if the file imports others. */
   readonly files?: FilesByPath
 }
 
-const moduleExtensions = new Set(['.js', '.mjs', '.cjs', '.ts', '.mts', '.cts'])
+/** What cosmiconfig gets for each file. It joins the lists in order of priority. If it merged the settings, their files would be lost. */
+interface Layers {
+  readonly $import?: readonly unknown[]
+  readonly layers: readonly ParsedFile[]
+}
 
-/** A package.json also contains the settings of other tools. */
-const manifestLimits: FileLimits = { ...configLimits, values: 50_000 }
 const maxImports = 100
 
 /**
- * Reads a configuration file and the files that it names in `$import`, and no others.
- * @throws PreflightError RP1005 if one cannot be read or parsed, RP1026 if it exceeds a limit.
+ * The first configuration that cosmiconfig finds, with its imports; undefined if there is none.
+ * @throws PreflightError RP1005 if a file cannot be read or parsed, RP1026 if it exceeds a limit.
  */
-export const readConfig = async (file: string, cwd: string, limitMs: number): Promise<ParsedConfig> => {
-  if (!isSmallFile(file)) return parseFile(file, cwd, limitMs)
-  const sources: ConfigSource[] = []
-  let hasImports = false as boolean
-  const loader = async (path: string): Promise<unknown> => {
-    const { value, source } = await parseFile(path, cwd, limitMs)
-    sources.push(source)
-    if (sources.length > maxImports + 1)
-      throw pastLimit(shortPath(file, cwd), configLimits, maxImports, 'imports')
-    for (const imported of importsOf(path, value).filter((one) => !isSmallFile(one))) {
-      await parseFile(imported, cwd, limitMs)
-      throw new Error(`${shortPath(imported, cwd)} cannot be imported, because it is not a regular file`)
-    }
-    hasImports ||= importsOf(path, value).length > 0
-    return hasImports ? keptApart(path, value) : value
+export const searchConfig = async (
+  searches: readonly Search[],
+  options: ReadOptions,
+): Promise<ParsedConfig | undefined> => {
+  for (const search of searches) {
+    const candidates = listCandidates(search).filter(canHoldConfig)
+    if (candidates.length === 0) continue
+    // cosmiconfig skips a file that it may not read, and the gate would run without its rules.
+    for (const file of candidates) if (!isManifest(file)) readText(file, options)
+    const names = candidates.map((file) => basename(file))
+    const found = await explore(names, options, (explorer) => explorer.search(search.folder))
+    if (found !== undefined) return found
+  }
+  return undefined
+}
+
+/**
+ * The configuration in this file, with its imports.
+ * @throws PreflightError RP1005 if a file cannot be read or parsed, RP1026 if it exceeds a limit.
+ */
+export const readConfig = async (file: string, options: ReadOptions): Promise<ParsedConfig> => {
+  // cosmiconfig reads without a limit, and a pipe can only be read once.
+  const text = readText(file, options)
+  const loaded = statSync(file).isFile()
+    ? await explore([], options, (explorer) => explorer.load(file))
+    : undefined
+  if (loaded !== undefined) return loaded
+  const parsed = await parseConfig(file, text, options)
+  if (isRecord(parsed.value) && '$import' in parsed.value)
+    throw toConfigError(file, options.cwd, new Error('only a regular file can have $import'))
+  return parsed
+}
+
+/** A large package.json belongs to other tools. */
+const canHoldConfig = (file: string): boolean => {
+  const stats = statSync(file)
+  return stats.isFile() && !(isManifest(file) && stats.size > configLimits.bytes)
+}
+
+const explore = async (
+  names: readonly string[],
+  options: ReadOptions,
+  find: (explorer: PublicExplorer) => Promise<CosmiconfigResult>,
+): Promise<ParsedConfig | undefined> => {
+  /** The main file, followed by the imported ones. */
+  const opened: string[] = []
+  const loader = async (file: string): Promise<object | undefined> => {
+    // The text from cosmiconfig would keep a byte order mark of UTF-8.
+    const parsed = await parseConfig(file, readText(file, options), options)
+    const isEmpty = parsed.value === undefined && opened.length === 0
+    if (!isEmpty && opened.push(file) > maxImports + 1)
+      throw pastLimit(shortPath(opened[0] ?? file, options.cwd), configLimits, maxImports, 'imports')
+    const layers = isEmpty ? undefined : toLayers(parsed, options)
+    return isManifest(file) ? { [moduleName]: layers } : layers
   }
   try {
-    const { loadWithImports } = await import('./cosmiconfig.ts')
-    const value = await loadWithImports(file, loader)
-    const [source = { file, label: shortPath(file, cwd), text: '', root: [] }] = sources
-    if (!hasImports) return { value, source }
-    const { all } = value as { readonly all: readonly FileSettings[] }
-    const { places, ...merged } = mergeFiles(all, dirname(file))
-    return { ...merged, source: { ...source, imports: { sources, places } } }
+    const result = await find(createExplorer(names, loader))
+    return result?.config === undefined ? undefined : mergeLayers((result.config as Layers).layers)
   } catch (cause) {
-    throw PreflightError.is(cause) ? cause : unreadable(file, cwd, loadFailure(file, cause), cause)
+    throw toConfigError(opened[0] ?? '', options.cwd, cause)
   }
 }
 
-/** cosmiconfig reads a file completely before our loader sees it. That is wrong for a pipe, and for a file past the limit. */
-const isSmallFile = (file: string): boolean => {
-  try {
-    const stats = statSync(file)
-    return stats.isFile() && stats.size <= configLimits.bytes
-  } catch {
-    return false
+const toLayers = ({ value, source }: ParsedFile, options: ReadOptions): Layers => {
+  if (!isRecord(value) || !('$import' in value)) return { layers: [{ value, source }] }
+  const { $import = [], ...settings } = value
+  const paths: unknown[] = []
+  for (const name of [$import].flat()) {
+    const path = typeof name === 'string' ? locateImport(name, source.file) : name
+    if (typeof path !== 'string' || hasContent(path, options)) paths.push(path)
   }
+  return { $import: paths, layers: [{ value: settings, source }] }
 }
 
-const isManifest = (file: string): boolean => basename(file, extname(file)) === 'package'
-
-const configIn = (file: string, value: unknown): unknown =>
-  isManifest(file) && isRecord(value) ? value[moduleName] : value
-
-/** cosmiconfig joins these lists in the order of priority. Its own merge would forget which file a value comes from. */
-const keptApart = (file: string, value: unknown): unknown => {
-  const config = configIn(file, value) ?? {}
-  if (!isRecord(config)) throw new Error(`${basename(file)} must contain an object with settings`)
-  const { $import = [], ...settings } = config
-  // cosmiconfig does not pass a blank file to our loader, and then fails to merge it.
-  const isBlank = (path: unknown) => typeof path === 'string' && readFileSync(path, 'utf8').trim() === ''
-  const paths = [$import].flat().map((name) => (typeof name === 'string' ? locateImport(name, file) : name))
-  const apart = { $import: paths.filter((path) => !isBlank(path)), all: [{ file, settings }] }
-  return isManifest(file) ? { [moduleName]: apart } : apart
+/** cosmiconfig fails to merge a blank file. */
+const hasContent = (file: string, options: ReadOptions): boolean => {
+  const text = readText(file, options)
+  if (!statSync(file).isFile())
+    throw new Error(`${shortPath(file, options.cwd)} cannot be imported, because it is not a regular file`)
+  return text.trim() !== ''
 }
 
-const importsOf = (file: string, value: unknown): readonly string[] => {
-  const config = configIn(file, value)
-  const paths: readonly unknown[] = isRecord(config) ? [config['$import']].flat() : []
-  return paths.filter((path) => typeof path === 'string').map((path) => locateImport(path, file))
-}
-
-/** Files that are neither modules nor `.json` are YAML. */
-const parseFile = async (file: string, cwd: string, limitMs: number): Promise<ParsedConfig> => {
-  const label = shortPath(file, cwd)
-  const extension = extname(file).toLowerCase()
-  try {
-    if (moduleExtensions.has(extension)) {
-      // For a missing file, the error of `import` would name a file of restate-preflight.
-      statSync(file)
-      return { value: await loadModule(file, limitMs), source: { file, label, text: null, root: [] } }
-    }
-    const limits = isManifest(file) ? manifestLimits : configLimits
-    const text = readTextFile(file, label, limits)
-    const source = { file, label, text, root: isManifest(file) ? [moduleName] : [] }
-    if (text.trim() === '') return { value: undefined, source }
-    const parse = extension === '.json' ? parseJson : (await import('./file/parse-yaml.ts')).parseYaml
-    const parsed = parse(text, label, limits)
-    if ('reason' in parsed) throw unreadable(file, cwd, parsed)
-    return { value: parsed.value, source }
-  } catch (cause) {
-    if (PreflightError.is(cause)) throw cause
-    throw (
-      unloadableOnThisNode(process, label, cause) ?? unreadable(file, cwd, loadFailure(file, cause), cause)
-    )
-  }
-}
-
-const unreadable = (
-  file: string,
-  cwd: string,
-  { reason, position }: ParseFailure,
-  cause?: unknown,
-): PreflightError =>
-  new PreflightError('RP1005', `${shortPath(file, cwd)}${formatPosition(position)}: ${reason}`, {
-    target: file,
-    cause,
+/** The main file is the last layer. */
+const mergeLayers = (layers: readonly ParsedFile[]): ParsedConfig | undefined => {
+  const main = layers.at(-1)
+  if (main === undefined || layers.length === 1) return main
+  const all = layers.map(({ value, source: { file } }) => {
+    const settings = value ?? {}
+    if (!isRecord(settings)) throw new Error(`${basename(file)} must contain an object with settings`)
+    return { file, settings }
   })
+  const { places, ...merged } = mergeFiles(all, dirname(main.source.file))
+  return {
+    ...merged,
+    source: { ...main.source, imports: { sources: layers.map(({ source }) => source), places } },
+  }
+}
 
-const parseJson = (
-  text: string,
-  label: string,
-  limits: FileLimits,
-): { readonly value: unknown } | ParseFailure => {
-  jsonCounter(label, limits)(text)
+const readText = (file: string, { cwd }: ReadOptions): string => {
   try {
-    return { value: JSON.parse(text) }
+    return readTextFile(file, shortPath(file, cwd), configLimits)
   } catch (cause) {
-    return jsonFailure(text, cause)
+    throw toConfigError(file, cwd, cause)
   }
 }

@@ -1,3 +1,4 @@
+import { execFileSync, spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
@@ -15,15 +16,11 @@ const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le')
 
 describe('a configuration is found and read', () => {
   it.each<readonly [string, string, string | Uint8Array]>([
-    ['.YAML', 'restate-preflight.config.YAML', yaml],
-    ['.Yml', '.restate-preflightrc.Yml', yaml],
-    ['.JSON', 'restate-preflight.config.JSON', json],
     ['JSON with a byte order mark', 'restate-preflight.config.json', `\uFEFF${json}`],
     ['package.json with a byte order mark', 'package.json', `\uFEFF{ "restate-preflight": ${json} }`],
     ['JSON in UTF-16', 'restate-preflight.config.json', utf16(`\uFEFF${json}`)],
     ['YAML in UTF-16', 'restate-preflight.config.yaml', utf16(`\uFEFF${yaml}`)],
     ['big-endian UTF-16', 'restate-preflight.config.yaml', utf16(`\uFEFF${yaml}`).swap16()],
-    ['UTF-16 without a byte order mark', 'restate-preflight.config.yaml', utf16(yaml)],
     ['lines that end with CR', 'restate-preflight.config.yaml', '# ours\rwaivers: größe.yaml\r'],
     ['.cjs', 'restate-preflight.config.cjs', "module.exports = { waivers: 'größe.yaml' }"],
     ['.mts', '.restate-preflightrc.mts', "export default { waivers: 'größe.yaml' as string }"],
@@ -85,6 +82,19 @@ describe('a configuration with $import', () => {
     const { config } = await loadWith('{ "failOn": "high", "concurrency": 4 }')
     expect(config).toEqual({ failOn: 'low', concurrency: 4 })
   })
+
+  // Windows has no such pipes.
+  it.skipIf(process.platform === 'win32')(
+    'is refused from a pipe, instead of losing the imported rules',
+    async () => {
+      await using folder = await folderWith({})
+      execFileSync('mkfifo', [join(folder.path, 'pipe')])
+      spawn('sh', ['-c', `echo '$import: b.yaml' > pipe`], { cwd: folder.path })
+      await expect(loadConfig({ cwd: folder.path, path: 'pipe', env: folder.env })).rejects.toThrow(
+        'only a regular file can have $import',
+      )
+    },
+  )
 
   it('does not blame the importing file for the errors of another', async () => {
     await expect(loadWith('{ "failOn": }')).rejects.toThrow(/^b\.json/)

@@ -58,3 +58,26 @@ it.each(['app/waivers.yaml', 'app/.config/waivers.yaml'])(
     expect(await search(nested, waivers)).toMatchObject({ waivers })
   },
 )
+
+it('warns about a name in another case', async () => {
+  const { file, warnings } = await search('app/src/Restate-Preflight.config.YAML')
+  // Some file systems ignore the case.
+  expect(warnings).toEqual(file === undefined ? [expect.stringContaining('config.YAML is not loaded')] : [])
+})
+
+it('skips a blank file and a broken package.json of another tool', async () => {
+  await using folder = await folderWith({
+    'package.json': '{',
+    '.restate-preflightrc': '\n',
+    'restate-preflight.config.yaml': 'failOn: low',
+  })
+  expect((await loadConfig({ cwd: folder.path, env: folder.env })).config).toEqual({ failOn: 'low' })
+})
+
+it('does not skip a file whose import is missing', async () => {
+  await using folder = await folderWith({
+    '.restate-preflightrc': '$import: gone.yaml',
+    'restate-preflight.config.yaml': '{}',
+  })
+  await expect(loadConfig({ cwd: folder.path, env: folder.env })).rejects.toThrow('gone.yaml: file not found')
+})

@@ -1,0 +1,93 @@
+import { basename, extname } from 'node:path'
+import { PreflightError } from '@restate-preflight/core'
+import { isRecord, unloadableOnThisNode } from '@restate-preflight/core/host'
+import { moduleName } from './config-search.ts'
+import { configLimits, type FileLimits, jsonCounter } from './file/limits.ts'
+import { loadModule } from './load-module.ts'
+import { jsonFailure, loadFailure, type ParseFailure } from './position/parse-failure.ts'
+import { type ConfigSource, formatPosition, shortPath } from './validation/refusal.ts'
+
+/** What one file contains. */
+export interface ParsedFile {
+  /** Undefined if the file is blank, or a package.json without a configuration. */
+  readonly value: unknown
+  readonly source: ConfigSource
+}
+
+export interface ReadOptions {
+  /** Messages show paths relative to it. */
+  readonly cwd: string
+  /** Timeout for loading a module. */
+  readonly limitMs: number
+}
+
+const moduleExtensions = new Set(['.js', '.mjs', '.cjs', '.ts', '.mts', '.cts'])
+
+/** A package.json also contains the settings of other tools. */
+const manifestLimits: FileLimits = { ...configLimits, values: 50_000 }
+
+/** Whether the configuration is under a key of this file, by the rule of cosmiconfig. */
+export const isManifest = (file: string): boolean => basename(file, extname(file)) === 'package'
+
+/**
+ * Runs a module, or parses a text. Files that are neither modules nor `.json` are YAML.
+ * @throws PreflightError RP1005 if it cannot be parsed, RP1026 if it exceeds a limit.
+ */
+export const parseConfig = async (
+  file: string,
+  text: string,
+  { cwd, limitMs }: ReadOptions,
+): Promise<ParsedFile> => {
+  const label = shortPath(file, cwd)
+  const extension = extname(file).toLowerCase()
+  const source = { file, label, text, root: isManifest(file) ? [moduleName] : [] }
+  // A broken package.json is not our error, unless it names this tool.
+  if (text.trim() === '' || (isManifest(file) && !text.includes(moduleName)))
+    return { value: undefined, source }
+  try {
+    if (moduleExtensions.has(extension))
+      return { value: await loadModule(file, limitMs), source: { ...source, text: null } }
+    const parse = extension === '.json' ? parseJson : (await import('./file/parse-yaml.ts')).parseYaml
+    const parsed = parse(text, label, isManifest(file) ? manifestLimits : configLimits)
+    if ('reason' in parsed) throw describeFailure(file, cwd, parsed)
+    return {
+      value: isManifest(file) && isRecord(parsed.value) ? parsed.value[moduleName] : parsed.value,
+      source,
+    }
+  } catch (cause) {
+    throw toConfigError(file, cwd, cause)
+  }
+}
+
+/** The error for a file that could not be read, parsed or run. */
+export const toConfigError = (file: string, cwd: string, cause: unknown): PreflightError => {
+  if (PreflightError.is(cause)) return cause
+  return (
+    unloadableOnThisNode(process, shortPath(file, cwd), cause) ??
+    describeFailure(file, cwd, loadFailure(file, cause), cause)
+  )
+}
+
+const describeFailure = (
+  file: string,
+  cwd: string,
+  { reason, position }: ParseFailure,
+  cause?: unknown,
+): PreflightError =>
+  new PreflightError('RP1005', `${shortPath(file, cwd)}${formatPosition(position)}: ${reason}`, {
+    target: file,
+    cause,
+  })
+
+const parseJson = (
+  text: string,
+  label: string,
+  limits: FileLimits,
+): { readonly value: unknown } | ParseFailure => {
+  jsonCounter(label, limits)(text)
+  try {
+    return { value: JSON.parse(text) }
+  } catch (cause) {
+    return jsonFailure(text, cause)
+  }
+}
