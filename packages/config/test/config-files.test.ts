@@ -121,6 +121,7 @@ describe('a configuration is refused with the cause', () => {
     ['concurrency: "16"\n', 'RP1004', /; write the number without quotes$/],
     ['failOn:\u00A0low\nconfirm: all\n', 'RP1005', /; the line contains a no-break space$/],
     ['```yaml\nfailOn: low\n```\n', 'RP1005', /; remove the lines with ```, which belong to Markdown$/],
+    ['plugins: [${RULES:-./rules.ts}]\n', 'RP1005', /; put the value with \$\{…\} in quotes$/],
     ['checks: { a/b: 5 }\n', 'RP1004', /: 5 is not an object$/],
   ])('%j', async (text, code, message) => {
     await expect(load('a.yaml', text)).rejects.toMatchObject({

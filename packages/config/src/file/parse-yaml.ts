@@ -176,5 +176,6 @@ const refuseLarge = (
 const hintFor = (line: string): string => {
   if (line.startsWith('```')) return '; remove the lines with ```, which belong to Markdown'
   if (/:\s+(?:\*\S* +[\d*]|@[a-z]+ly\b)/u.test(line)) return '; put the cron expression in quotes'
+  if (/[[{,]\s*(?:[\w-]+:\s+)?[^\s'"]*\$\{/u.test(line)) return '; put the value with ${…} in quotes'
   return line.includes('\u00A0') ? '; the line contains a no-break space' : ''
 }
