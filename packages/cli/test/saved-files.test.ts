@@ -30,7 +30,7 @@ describe('a snapshot is read', () => {
     expect(await readRecording(fileWith(content))).toEqual(snapshot)
   })
 
-  it('with brackets, escapes and long characters in a text that spans several reads', async () => {
+  it('with brackets, escapes and long characters in a long text', async () => {
     const json = JSON.stringify({ note: '["€\\'.repeat(1_000_000) })
     expect((await readSavedFile(fileWith(json))) === json).toBe(true)
   })

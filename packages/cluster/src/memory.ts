@@ -7,7 +7,13 @@ const mebibyte = 2 ** 20
  * machine or container.
  */
 export const fitsInMemory = (bytes: number): boolean =>
-  bytes <= 16 * mebibyte || bytes <= (allowedBytes ??= heapLimit() * 0.75 - 112 * mebibyte)
+  bytes <= alwaysAllowed || bytes <= findMemoryAllowance()
+
+const alwaysAllowed = 16 * mebibyte
+
+/** The memory in bytes that one input may take. */
+export const findMemoryAllowance = (): number =>
+  (allowedBytes ??= Math.max(alwaysAllowed, Math.floor(heapLimit() * 0.75) - 112 * mebibyte))
 
 let allowedBytes: number | undefined
 

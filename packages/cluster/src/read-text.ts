@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs'
 import { buffer } from 'node:stream/consumers'
-import { encodingOf } from '@restate-preflight/core/host'
+import { decodeText } from '@restate-preflight/core/text'
 
 /**
  * The text of a file or pipe in UTF-8 or UTF-16, without a byte order mark; null if it has more than `maxBytes`.
@@ -8,5 +8,5 @@ import { encodingOf } from '@restate-preflight/core/host'
  */
 export const readText = async (path: string, maxBytes: number): Promise<string | null> => {
   const bytes = await buffer(createReadStream(path, { end: maxBytes }))
-  return bytes.length > maxBytes ? null : new TextDecoder(encodingOf(bytes)).decode(bytes)
+  return bytes.length > maxBytes ? null : decodeText(bytes)
 }

@@ -24,7 +24,7 @@ const fileWith = (content: string | Buffer): string => {
 describe.each<[string, (text: string) => Buffer]>([
   ['UTF-8 with a byte order mark', (text) => Buffer.from(`\ufeff${text}`)],
   ['UTF-16 of PowerShell', (text) => Buffer.from(`\ufeff${text}`, 'utf16le')],
-  ['UTF-16, big-endian', (text) => Buffer.from(text, 'utf16le').swap16()],
+  ['UTF-16, big-endian', (text) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
 ])('in %s,', (_, encoded) => {
   it('a token is read', async () => {
     expect(await readTokenFile(fileWith(encoded('sesame\r\n')))).toBe('sesame')

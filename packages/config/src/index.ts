@@ -1,6 +1,5 @@
 export { parseDuration, parsePeriod } from './duration.ts'
 export { type FileLimits, jsonCounter, mebibyte, pastLimit } from './file/limits.ts'
-export { encodingOf } from '@restate-preflight/core/host'
 export { readAtMost } from './file/read-file.ts'
 export { isLoopback, type Listen, parseListen } from './listen.ts'
 export {

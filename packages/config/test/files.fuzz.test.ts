@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { configLimits } from '../src/file/limits.ts'
 import { parseYaml } from '../src/file/parse-yaml.ts'
-import { decodeText } from '../src/file/read-file.ts'
+import { decodeText } from '@restate-preflight/core/text'
 import { configMistakes } from '../src/validation/config-schema.ts'
 import { readWaivers } from '../src/waivers/read-waivers.ts'
 

@@ -47,7 +47,7 @@ name = "second"`
     ['a\u00A0= 1', { details: ['The character there is U+00A0. Type it again as ASCII.'] }],
     ['a = 1\rb = 2', { details: ['A line ends with CR alone. Save the file with LF or CRLF.'] }],
     ['RESTATE_NODE_NAME=n1', { details: ['For a file of variables, use --extra-file.'] }],
-    [Buffer.from('\uFEFFa = 1', 'utf16le'), { reason: 'the file is UTF-16' }],
+    [Buffer.from('\uFEFFa = 1', 'utf16le'), { reason: 'the file is not UTF-8' }],
     [Buffer.from('# caf\xe9', 'latin1'), { reason: 'the file is not UTF-8' }],
   ])('are not read from %j, which Restate refuses', async (text, problem) => {
     expect((await read(text)).invalid).toMatchObject({ rule: 'file-refused', ...problem })

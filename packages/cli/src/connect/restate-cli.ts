@@ -8,6 +8,7 @@ import { homedir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
 import { codeOf, fileProblem } from '@restate-preflight/core/host'
+import { decodeText } from '@restate-preflight/core/text'
 import { getStaticTOMLValue, ParseError, parseTOML } from 'toml-eslint-parser'
 import { readDotenv } from './dotenv.ts'
 
@@ -119,10 +120,10 @@ const tablesOf = (file: string): Readonly<Record<string, unknown>> => {
   }
 }
 
-const textOf = (file: string): string | undefined =>
-  bytesOf(file)
-    ?.toString()
-    .replace(/^\ufeff/, '')
+const textOf = (file: string): string | undefined => {
+  const bytes = bytesOf(file)
+  return bytes && decodeText(bytes)
+}
 
 const maxBytes = 1_048_576
 

@@ -1,5 +1,5 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
-import { encodingOf } from '@restate-preflight/core/host'
+import { decodeText } from '@restate-preflight/core/text'
 import { type FileLimits, mebibyte, pastLimit } from './limits.ts'
 import type { locatedYaml } from './located-yaml.ts'
 
@@ -34,9 +34,6 @@ export const readAtMost = (path: string, maxBytes: number): Buffer | null => {
     closeSync(file)
   }
 }
-
-/** Decodes UTF-8, or UTF-16 as `>` in Windows PowerShell writes it. Removes the byte order mark. */
-export const decodeText = (bytes: Uint8Array): string => new TextDecoder(encodingOf(bytes)).decode(bytes)
 
 /** See `locatedYaml`. The parser is loaded on first use, because most runs do not need it. */
 export const readLocatedYaml = async (

@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer'
-import { encodingOf, pastLimit } from '@restate-preflight/config'
+import { pastLimit } from '@restate-preflight/config'
+import { decodeText } from '@restate-preflight/core/text'
 import { ParseError } from 'toml-eslint-parser'
 import type { SettingProblem } from '../can-i/configure-report.ts'
 import { settingProblem } from '../can-i/examination.ts'
@@ -27,14 +28,13 @@ export const readToml = (file: string, bytes: Buffer): Toml => {
     ...noToml,
     invalid: settingProblem('file-refused', reason, { file, ...more }),
   })
-  const isUtf16 = encodingOf(bytes) !== 'utf-8'
-  if (isUtf16 || !isUtf8(bytes))
-    return refused(`the file is ${isUtf16 ? 'UTF-16' : 'not UTF-8'}`, {
+  if (!isUtf8(bytes))
+    return refused('the file is not UTF-8', {
       details: ['Restate only reads UTF-8. Save the file in this encoding.'],
     })
   // The byte order mark stays in the text for the server.
   const source = bytes.toString()
-  const text = source.replace(/^\uFEFF/, '')
+  const text = decodeText(bytes)
   try {
     const settings = tomlSettings(text, file)
     const unrendered = settings.find(({ contents }) => contents.some((value) => placeholder.test(value)))

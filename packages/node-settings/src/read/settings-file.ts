@@ -1,5 +1,4 @@
 import {
-  encodingOf,
   type FileLimits,
   type Located,
   pastLimit,
@@ -8,6 +7,7 @@ import {
 } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import { fileProblem } from '@restate-preflight/core/host'
+import { decodeText } from '@restate-preflight/core/text'
 import { notRendered, notUnderstood } from './launch.ts'
 
 export interface Source {
@@ -21,8 +21,7 @@ export const stdin = '(stdin)'
 export const limits: FileLimits = { kind: "Restate's settings", bytes: 256 * 1024, values: 1000 }
 
 /** The text of a file in any Unicode encoding, with LF at the end of its lines. */
-export const textOf = (bytes: Buffer): string =>
-  new TextDecoder(encodingOf(bytes)).decode(bytes).replaceAll(/\r\n?/g, '\n')
+export const textOf = (bytes: Buffer): string => decodeText(bytes).replaceAll(/\r\n?/g, '\n')
 
 /** @throws PreflightError RP1081, or RP1026 past the limit. */
 export const bytesOf = (file: string): Buffer => {

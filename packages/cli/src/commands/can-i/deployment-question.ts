@@ -9,7 +9,8 @@ import {
   throughTunnel,
   type UncheckedManifest,
 } from '@restate-preflight/cluster/deployments'
-import { encodingOf, mebibyte, readAtMost } from '@restate-preflight/config'
+import { mebibyte, readAtMost } from '@restate-preflight/config'
+import { decodeText } from '@restate-preflight/core/text'
 import { PreflightError } from '@restate-preflight/core'
 import { fileProblem, isMasked } from '@restate-preflight/core/host'
 import {
@@ -186,7 +187,7 @@ const maxManifestMiB = 16
 const readManifest = (file: string): UncheckedManifest => {
   const bytes = bytesOf(file)
   if (bytes === null) throw unreadable(file, `it is larger than ${maxManifestMiB} MiB`)
-  return parseManifest(new TextDecoder(encodingOf(bytes)).decode(bytes), file)
+  return parseManifest(decodeText(bytes), file)
 }
 
 const bytesOf = (file: string): Uint8Array | null => {
