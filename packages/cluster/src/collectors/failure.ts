@@ -48,6 +48,23 @@ export const canceled = (fact: string, what: string, target: string): PreflightE
 export const unusable = (fact: string, what: string, target: string, reason: string): PreflightError =>
   failure('RP5008', fact, what, target, reason)
 
+/** The status of a response is not 2xx. */
+export const describeStatus = (
+  fact: string,
+  what: string,
+  target: string,
+  status: number,
+): PreflightError => {
+  if (status !== 401 && status !== 403) return unusable(fact, what, target, `status ${status}`)
+  const reason = `status ${status}, the credentials are missing or were not accepted`
+  const fix = `Check the credentials that the collector of ${fact} sends: its options under \`collectors\`, or the variable that it reads.`
+  return new PreflightError('RP5008', `${what}: ${reason}`, {
+    target,
+    layers: [`collector ${fact}`, what, reason],
+    fix,
+  })
+}
+
 /** Errors of a connection in which one side does not trust the other. */
 const untrusted: readonly string[] = ['RP2202', 'RP2203', 'RP2204', 'RP2205']
 

@@ -10,7 +10,7 @@ import { jsonFitsInMemory, tooLargeForMemory } from '../memory.ts'
 import type { AdminEndpoint } from '../options.ts'
 import { tlsOptions, type TlsMaterial } from '../tls.ts'
 import { readBody } from '../http/body.ts'
-import { canceled, failureOf, unusable } from './failure.ts'
+import { canceled, describeStatus, failureOf, unusable } from './failure.ts'
 import { redact, redactText } from './redact.ts'
 import { secretsInHeader, secretsInUrl } from './sent-secrets.ts'
 
@@ -109,7 +109,7 @@ export const openHttpClient = ({ fact, tls = {}, admin, signal }: HttpClientOpti
     const { host, origin, pathname } = new URL(url)
     const what = `${method} ${origin}${pathname}`
     if (query !== undefined) throwIfRefused(fact, host, { status, text })
-    if (status < 200 || status > 299) throw unusable(fact, what, host, `status ${status}`)
+    if (status < 200 || status > 299) throw describeStatus(fact, what, host, status)
     if (!jsonFitsInMemory(text)) throw unusable(fact, what, host, `the response is ${tooLargeForMemory}`)
     try {
       return JSON.parse(text) as unknown

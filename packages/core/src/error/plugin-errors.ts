@@ -74,7 +74,8 @@ export const pluginErrors = {
   },
   RP5008: {
     title: 'unusable response from an external service',
-    meaning: 'An external service that a plugin reads returned too much data or too many redirects.',
+    meaning:
+      'An external service that a plugin reads refused the request, or returned something that cannot be used.',
     fix: ['Check the address in the options of the collector.'],
   },
   RP5009: {
