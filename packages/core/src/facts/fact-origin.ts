@@ -30,7 +30,7 @@ export interface FactOrigin {
   readonly reads?: readonly SharedRequest[]
   /** For a derived fact: the facts that are compared between snapshots. While it is in doubt, each re-check reads them. */
   readonly compares?: readonly FactDefinition<unknown>[]
-  /** For a derived fact: further facts that are needed in the first snapshot. */
+  /** Further facts that are read with it. */
   readonly uses?: readonly FactDefinition<unknown>[]
 }
 

@@ -34,6 +34,7 @@ const adminFact = <T>(
   summary: string,
   brief: (value: T) => Json,
   own: readonly SharedRequest[],
+  uses: readonly FactDefinition<unknown>[] = [],
 ): FactDefinition<T, 'cluster'> =>
   builtInFact<T, 'cluster'>({
     id,
@@ -42,6 +43,7 @@ const adminFact = <T>(
     summary,
     brief,
     reads: [reads.version, ...own],
+    uses,
   })
 
 const sizeOf = (all: readonly unknown[]): Json => ({ count: all.length })
@@ -49,6 +51,27 @@ const sizeOf = (all: readonly unknown[]): Json => ({ count: all.length })
 const callsIn = (groups: readonly { readonly count: number }[]): Json => ({
   calls: groups.reduce((sum, { count }) => sum + count, 0),
 })
+
+const services = adminFact<readonly Service[]>(
+  'admin.services',
+  'the latest revision of each service, with its handlers and settings (GET /services)',
+  sizeOf,
+  [read('run', 1, sized(5_000), 'GET /services')],
+)
+
+const invocations = adminFact<InvocationCounts>(
+  'admin.invocations',
+  'the number and age of open invocations by handler, deployment and status (POST /query)',
+  ({ open }) => callsIn(open),
+  [reads.deployments, reads.counts],
+)
+
+const failingCalls = adminFact<readonly FailingCalls[]>(
+  'admin.failing-calls',
+  'the invocations that are paused or retried, with their errors (POST /query)',
+  callsIn,
+  [reads.counts, reads.details],
+)
 
 /** The part of `facts` that is about services. */
 export const serviceFacts = {
@@ -64,24 +87,14 @@ export const serviceFacts = {
     sizeOf,
     [reads.deployments],
   ),
-  services: adminFact<readonly Service[]>(
-    'admin.services',
-    'the latest revision of each service, with its handlers and settings (GET /services)',
-    sizeOf,
-    [read('run', 1, sized(5_000), 'GET /services')],
-  ),
+  services,
   subscriptions: adminFact<readonly Subscription[]>(
     'admin.subscriptions',
     'the Kafka subscriptions (GET /subscriptions)',
     sizeOf,
     [reads.subscriptions],
   ),
-  invocations: adminFact<InvocationCounts>(
-    'admin.invocations',
-    'the number and age of open invocations by handler, deployment and status (POST /query)',
-    ({ open }) => callsIn(open),
-    [reads.deployments, reads.counts],
-  ),
+  invocations,
   outcomes: adminFact<CallOutcomes>(
     'admin.outcomes',
     'the calls by handler, deployment, state, age and duration, and who made them (POST /query)',
@@ -90,13 +103,10 @@ export const serviceFacts = {
       failed: handlers.reduce((sum, { recent }) => sum + recent.failed, 0),
     }),
     [reads.counts, reads.details],
+    // The outages of handlers follow from all four.
+    [services, invocations, failingCalls],
   ),
-  failingCalls: adminFact<readonly FailingCalls[]>(
-    'admin.failing-calls',
-    'the invocations that are paused or retried, with their errors (POST /query)',
-    callsIn,
-    [reads.counts, reads.details],
-  ),
+  failingCalls,
   callsWithoutSlot: adminFact<readonly CallsWithoutSlot[]>(
     'admin.calls-without-slot',
     'the invocations that wait for a free slot of the invoker (POST /query)',

@@ -1,5 +1,5 @@
 import type { FindingDraft, Outage, Severity } from '@restate-preflight/core'
-import { compareSeverity, isAboutServices, isCounted } from '@restate-preflight/core/host'
+import { compareSeverity, isAboutServices, isCounted, isCustomCheck } from '@restate-preflight/core/host'
 import type { FoundDraft } from './judge.ts'
 import { outageIdentity } from './outage-identity.ts'
 import { severityOf } from './judged-check.ts'
@@ -15,11 +15,15 @@ export const withoutExplained = <Found extends FoundDraft>(all: readonly Found[]
   const isExplained = (outage: Outage): boolean =>
     (outage.kind !== 'handler' && hasFaultOfNodes) ||
     severe.some(
-      ({ planned, draft }) =>
-        explainsOutage(draft, outage) || planned.check.explainsOutages?.includes(outage.because) === true,
+      ({ planned: { check }, draft }) =>
+        mayReplace(check.id, outage) &&
+        (explainsOutage(draft, outage) || check.explainsOutages?.includes(outage.because) === true),
     )
   return all.filter(({ draft }) => draft.shows?.every(isExplained) !== true)
 }
+
+/** The finding of a handler has its error and the rollback, and gives `services` its grade. */
+const mayReplace = (check: string, { kind }: Outage): boolean => kind !== 'handler' || !isCustomCheck(check)
 
 const isBindingFaultOfNodes = ({ planned, draft }: FoundDraft): boolean => {
   if (isAboutServices(planned.check) || planned.mayBeWaived?.(draft) === true) return false

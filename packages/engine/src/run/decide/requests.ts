@@ -33,7 +33,8 @@ export const recheckRequest = (first: Snapshot, due: readonly FoundDraft[], afte
   const compared = factsInDoubt(first).flatMap(({ id }) => originOf(id).compares ?? [])
   const used = neededFacts([...checks])
   const counters = restsOnKafkaCounters(first, used) ? [facts.metrics] : []
-  const needs = [...everyRunReads, ...used, ...compared, ...counters].filter(
+  const calls = due.some(explainsHandler) ? [facts.outcomes] : []
+  const needs = [...everyRunReads, ...used, ...compared, ...counters, ...calls].filter(
     ({ id }) => !withoutEpochs || id !== facts.epoch.id,
   )
   return { ...fullRequest(needs, silentNodes(first, afterMs)), withoutEpochs, recheckAfterMs: afterMs }
@@ -44,6 +45,10 @@ export const briefRequest = (first: Snapshot): ReadRequest => {
   const request = recheckRequest(first, [], 0)
   return { ...request, needs: request.needs.difference(new Set([facts.probes.id])), isBrief: true }
 }
+
+/** A check can take the outage of a handler from the lifecycle, without declaring the facts that show it. */
+const explainsHandler = ({ draft: { causes = [] } }: FoundDraft): boolean =>
+  causes.some(({ kind }) => kind === 'handler')
 
 /** The comparison with the earlier run counts Kafka events if a read has the metrics. Without them, a re-check would see no events. */
 const restsOnKafkaCounters = (first: Snapshot, used: Needs): boolean =>
