@@ -13,7 +13,7 @@
 {{- end }}
 
 {{/*
-The part of pods.env and pods.envFrom that the guard gets. From a Secret, it only gets the variables that it reads. That is impossible if
+The part of pods.env and pods.envFrom that the guard gets, and the connection to the history of `serve`. From a Secret, it only gets the variables that it reads. That is impossible if
 plugins may read any variable, or if several Secrets may have the same one. `sharesSecrets` is then true.
 */}}
 {{- define "preflight.guardVariables" -}}
@@ -23,12 +23,33 @@ plugins may read any variable, or if several Secrets may have the same one. `sha
 {{- range list "ADDRESS" "SINGLE_ADDRESS" "ADMIN_URL" "ADMIN_TOKEN_FILE" "TLS_CA" "TLS_CERT" "TLS_KEY" "CONNECT_TIMEOUT" "RPC_TIMEOUT" "PROFILE" }}
 {{- $needed = append $needed (print "RESTATE_PREFLIGHT_" .) }}
 {{- end }}
+{{- $serve := .Values.serve }}
+{{- $ofHistory := list }}
+{{- if and $serve.enabled $serve.postgres.secret }}
+{{- $needed = append $needed "PGPASSWORD" }}
+{{- $reference := dict "name" $serve.postgres.secret "key" $serve.postgres.key }}
+{{- $ofHistory = list (dict "name" "RESTATE_PREFLIGHT_HISTORY" "valueFrom" (dict "secretKeyRef" $reference)) }}
+{{- range $serve.env }}
+{{- if hasPrefix "PG" .name }}
+{{- $ofHistory = append $ofHistory . }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- $inConfig := include "preflight.variablesIn" (toJson .Values.config) | fromJsonArray }}
 {{- $ofServe := concat $inConfig (list "RESTATE_PREFLIGHT_TOKEN" "RESTATE_PREFLIGHT_HISTORY" "PGPASSWORD") }}
 
 {{- $env := list }}
 {{- range $pods.env }}
 {{- if or (has .name $needed) (not (has .name $ofServe)) }}
+{{- $env = append $env . }}
+{{- end }}
+{{- end }}
+{{- $given := list }}
+{{- range concat $env (.Values.guard.env | default list) }}
+{{- $given = append $given .name }}
+{{- end }}
+{{- range $ofHistory }}
+{{- if not (has .name $given) }}
 {{- $env = append $env . }}
 {{- end }}
 {{- end }}

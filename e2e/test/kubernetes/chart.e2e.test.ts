@@ -96,6 +96,22 @@ describe.skipIf(noHelm !== undefined)('the Helm chart', () => {
     const containerOf = (objects: readonly Rendered[], component: string) =>
       (podOf(objects, component) as { spec: { containers: readonly [object] } }).spec.containers[0]
 
+    it('gives the guard the history of serve in PostgreSQL, with its password', async () => {
+      const password = {
+        name: 'PGPASSWORD',
+        valueFrom: { secretKeyRef: { name: 'database', key: 'password' } },
+      }
+      const objects = await render({ serve: { postgres: { secret: 'database' }, env: [password] } })
+      const secretKeyRef = { name: 'database', key: 'uri' }
+      for (const component of ['serve', 'guard'])
+        expect(containerOf(objects, component)).toMatchObject({
+          env: expect.arrayContaining([
+            { name: 'RESTATE_PREFLIGHT_HISTORY', valueFrom: { secretKeyRef } },
+            password,
+          ]) as unknown,
+        })
+    })
+
     it('gives the guard only the variables and the configuration that it reads', async () => {
       const env = [
         { name: 'INGRESS_TOKEN', value: 'a' },
