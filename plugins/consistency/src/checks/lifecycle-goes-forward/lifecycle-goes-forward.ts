@@ -1,8 +1,11 @@
-import { defineCheck, facts, restatectl } from '@restate-preflight/core'
+import { defineCheck, clusterSubject, facts, preflight, restatectl } from '@restate-preflight/core'
 import { clusterCanBecome, nodeCanBecome } from '@restate-preflight/core/helpers'
 import { metadataKeys } from '@restate-preflight/core/model'
 import { registerIsBehind, storeIsBehind } from '../../causes.ts'
 import { isOtherCluster } from '../../other-cluster.ts'
+
+/** The fingerprint of that finding. */
+const otherCluster = `consistency/lifecycle-goes-forward:other-cluster:cluster=${clusterSubject}`
 
 export const lifecycleGoesForward = defineCheck({
   id: 'consistency/lifecycle-goes-forward',
@@ -30,7 +33,11 @@ export const lifecycleGoesForward = defineCheck({
         'Either the addresses lead to a different cluster, or this cluster was provisioned again and has lost its data.',
       fix: [
         'Compare the addresses with those of the earlier snapshot.',
-        'If they are right, stop writing, and find out who provisioned the cluster again.',
+        {
+          text: 'If this cluster is meant to answer here, accept it. The finding ends after a day:',
+          command: preflight('waiver', 'add', otherCluster, '--for', '1d', '--reason', '<TEXT>'),
+        },
+        'Otherwise, stop writing, and find out who provisioned the cluster again.',
         {
           text: 'Then start the nodes with the data directories of the first cluster. A node keeps its data in a folder with its name, which is the host name by default. If that has changed, set `node-name` (RESTATE_NODE_NAME) to the name of the old folder.',
           tasks: ['stop'],

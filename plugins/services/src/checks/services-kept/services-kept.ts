@@ -36,7 +36,7 @@ export const servicesKept = defineCheck({
       fix: [registerAgain],
     },
   },
-  run({ facts: { services, invocations }, look, report, notApplicable }) {
+  run({ facts: { services, invocations }, target, look, report, notApplicable }) {
     const earlier = look('earlier')
     const before = earlier.status === 'collected' ? earlier.value.services : undefined
     if (before === undefined) return notApplicable('no earlier run has seen a service')
@@ -53,6 +53,8 @@ export const servicesKept = defineCheck({
       check: 'consistency/versions-never-fall',
       target: { kind: 'metadata-key', id: key },
     }))
+    if (earlier.status === 'collected' && earlier.value.replaced !== undefined)
+      follows.push({ check: 'consistency/lifecycle-goes-forward', target })
     if (invocations.now === undefined) report('gone', data, { follows })
     else report('removed', data, { severity: 'medium', follows })
   },
