@@ -56,7 +56,6 @@ export const showThreeUses = async (
 }
 
 const configuration = `plugins: [./rules.ts]
-enforceCustomChecks: all
 `
 
 const showAudit = async (cluster: LocalCluster, terminal: Terminal, { calls }: Shop): Promise<void> => {

@@ -1,3 +1,2 @@
 plugins:
   - ./src/plugin.ts
-enforceCustomChecks: all

@@ -216,7 +216,7 @@ it('finds a ban in PostgreSQL over a connection that cannot write, and creates n
   await using postgres = await startPostgres()
   const url = await postgres.createDatabase()
   const ask = (history: string) => run('can-i restart n1 --downtime 2m', '--history', history)
-  expect(unwrap(await ask(url))).toMatch(/Yes: .* There is no history at /)
+  expect(unwrap(await ask(url))).toMatch(/There is no history at .* --accept no-history/)
   expect(await postgres.query(url, "select 1 from pg_namespace where nspname = 'restate_preflight'")).toEqual(
     [],
   )
@@ -233,17 +233,21 @@ it('finds a ban in PostgreSQL over a connection that cannot write, and creates n
   expect(refusal).not.toContain(postgres.password)
 })
 
-it('keeps its yes and ends if PostgreSQL accepts the connection and stays silent', async () => {
+it('gives no yes, and ends, if PostgreSQL accepts the connection and stays silent', async () => {
   const user = await startAudited({ nodes: 1 })
   await using server = createServer((socket) => socket.resume().on('error', () => undefined))
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const url = `postgres://ops:secret@127.0.0.1:${(server.address() as AddressInfo).port}/db?connect_timeout=600`
-  const answer = await user.run('can-i restart n1 --downtime 2m', '--history', url)
+  const answer = await user.run(
+    'can-i restart n1 --downtime 2m --connect-timeout 1s --rpc-timeout 3s',
+    '--history',
+    url,
+  )
   expect(unwrap(answer)).toMatch(
-    /Not compared with the history: postgres:\S+ did not answer within 2 s \(RP1242\)/,
+    /Not compared with the history: postgres:\S+ did not answer within 4 s \(RP1242\)/,
   )
   expect(unwrap(answer)).not.toContain('secret')
-  expect(answer.exitCode).toBe(0)
+  expect(answer.exitCode).toBe(3)
 })
 
 it('does not complete an upgrade whose last node has crashed on the new version', async ({ skip }) => {

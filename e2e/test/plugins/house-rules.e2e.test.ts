@@ -111,28 +111,22 @@ const withCheck = async (properties: string): Promise<object> => {
 describe('a service that breaks a rule', () => {
   beforeAll(async () => void (await developer.register(await cron('pause'))))
 
-  it('fails check, and is not left out of pre-deploy silently', async () => {
-    expect(await run(shared, 'check', '-v')).toMatch(
-      /^exit 1: .*Cron\/tick pauses after 5 attempts.*2 of 3 custom checks ran/,
-    )
+  it('fails check and pre-deploy', async () => {
+    expect(await run(shared, 'check')).toMatch(/^exit 1: .*Cron\/tick pauses after 5 attempts/)
     expect(await run(shared, 'gate', 'pre-deploy', ...nodes(), ...apartFromPace)).toMatch(
-      /^exit 0: .*0 of 3 custom checks ran.*3 checks of acme did not run without `enforceCustomChecks`.*enforceCustomChecks: all Passed/,
+      /^exit 1: .*Cron\/tick pauses.*To deploy the fix, add `--skip acme\/cron-never-pauses`/,
     )
   })
 
   it('does not keep its fix from being deployed', async () => {
     const enforced = { ...shared, enforceCustomChecks: true }
     const gate = ['gate', 'pre-deploy', ...nodes(), ...apartFromPace]
-    expect(await run(enforced, ...gate)).toMatch(
-      /^exit 0: .*ADVISORY Cron\/tick pauses.*(?<!of) 3 custom checks ran.*enforceCustomChecks: all/,
-    )
+    expect(await run(enforced, ...gate)).toMatch(/^exit 0: .*ADVISORY Cron\/tick pauses/)
     expect(
       await run({ ...enforced, checks: { 'acme/cron-never-pauses': { required: true } } }, ...gate),
     ).toMatch(/^exit 1: /)
     const fix = await cron('kill')
-    expect(await run(enforced, 'can-i', 'register', fix.uri, '--accept', 'kill:Cron')).toMatch(
-      /^exit 0: .*2 of 3 custom checks ran/,
-    )
+    expect(await run(enforced, 'can-i', 'register', fix.uri, '--accept', 'kill:Cron')).toMatch(/^exit 0: /)
     await developer.register(fix)
   })
 })
@@ -152,7 +146,6 @@ it.each([
   onTestFinished(() => clearInterval(calling))
   const { exitCode, log } = await release('kill')
   expect(exitCode, log).toBe(0)
-  expect(log).toContain('1 of 3 custom checks ran')
 })
 
 it('finds a plugin next to the command, in a repository without a package.json', async () => {
@@ -189,11 +182,11 @@ it('answers "not now" during a freeze, unless it is accepted', async () => {
     'false {id}',
     ...nodes(),
   ]
-  expect(await run(frozen, ...plan)).toMatch(/^exit 4: .*frozen until.*1 of 3 custom checks ran/)
+  expect(await run(frozen, ...plan)).toMatch(/^exit 4: .*frozen until/)
 })
 
 it('stops the gate and a release during a freeze, but not a rollback', async () => {
-  const frozen = { ...withFreeze('2999-01-01'), enforceCustomChecks: true }
+  const frozen = withFreeze('2999-01-01')
   expect(await run(frozen, 'gate', 'pre-deploy')).toMatch(/^exit 1: .*frozen until.*--skip acme\/no-freeze/)
   expect(await run(frozen, 'gate', 'pre-deploy', '--skip', 'acme/no-freeze')).toMatch(/^exit 0: /)
   const [earlier, later] = [await cron('kill'), await cron('kill')]
@@ -224,25 +217,13 @@ it('gives the one reason why a rule did not run for a manifest', async () => {
   ])
 })
 
-it('needs its plugins to remove a deployment only if custom checks are enforced', async () => {
+it('needs its plugins to remove a deployment, unless custom checks are not enforced', async () => {
   const [config, question] = [{ plugins: ['not-installed'] }, ['can-i', 'remove', 'deployment', '--unused']]
-  expect(await run(config, ...question)).toMatch(
-    /^exit 0: .*No custom check ran.*not-installed.*`enforceCustomChecks: all`/,
+  expect(await run(config, ...question)).toMatch(/^exit 2: .*RP1101/)
+  expect(await run({ ...config, enforceCustomChecks: false }, ...question)).toMatch(
+    /^exit 0: .*No custom check ran.*not-installed/,
   )
-  expect(await run({ ...config, enforceCustomChecks: true }, ...question)).toMatch(/^exit 2: .*RP1101/)
 })
-
-it.each(['can-i restart n1', 'can-i remove deployment --unused', 'plan rolling-restart'])(
-  'only names a rule that is off with -v or in JSON, in %s',
-  async (command) => {
-    const config = { ...shared, checks: { 'acme/no-freeze': 'off' } }
-    const ask = (...flags: readonly string[]) => run(config, ...command.split(' '), ...nodes(), ...flags)
-    const brief = await ask()
-    expect(brief).toContain('0 of 3 custom checks ran')
-    expect(brief).not.toContain('acme/no-freeze')
-    for (const flags of [['-v'], ['-o', 'json']]) expect(await ask(...flags)).toContain('acme/no-freeze: off')
-  },
-)
 
 it('lets a collector query the Admin API of the run', async () => {
   const fill = async (context: ObjectContext) => context.set('blob', 'x'.repeat(300_000))
@@ -265,8 +246,7 @@ it('compares a fact with the last run that read it', async () => {
   const check = (what: string) => run(config, 'check', what, '-v', '--record', '--history', 'history.db')
   expect(await check('own')).toMatch(/^exit 0: /)
   await developer.register(await cron('kill'))
-  for (const profile of ['pre-deploy', 'services'])
-    expect(await check(profile)).toContain('0 of 1 custom check ran')
+  for (const other of ['provisioning', 'services']) expect(await check(other)).not.toContain('grew by')
   expect(await check('own')).toMatch(/^exit 1: .*grew by 1/)
 })
 
@@ -274,8 +254,7 @@ it('explains why a comparison has no result in the first recorded run', async ()
   const config = await withCheck(`phase: 'compared', facts: { services: facts.services }, run() {}`)
   const check = (...flags: readonly string[]) => run(config, 'check', ...nodes(), ...flags)
   const record = ['--record', '--history', 'first.db']
-  expect(await check()).toContain('own/rule can only run with `--record`')
-  expect(await check(...record)).toContain('own/rule had no earlier run to compare with')
+  expect(await check(...record)).toMatch(/^exit 0: .*the history has no earlier run of this cluster/)
   expect(await check(...record)).toContain('own A 1 passed')
 })
 

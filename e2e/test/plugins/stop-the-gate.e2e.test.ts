@@ -9,9 +9,9 @@ import { pageFile } from '../../src/tutorial.ts'
 const page = await readFile(pageFile('reference/custom-checks.md'), 'utf8')
 
 const columns = [
-  ['check', 'all'],
+  ['check', undefined],
   ['check audit', false],
-  ['gate pre-deploy', 'all'],
+  ['gate pre-deploy', undefined],
   ['gate pre-deploy', true],
   ['gate pre-deploy', false],
 ] as const
@@ -32,7 +32,7 @@ it.each([
       run({ facts, report }) { if (facts.value) report('The rule is broken') },
     })])`,
   )
-  const exitCodeOf = async (command: string, severity: string, enforceCustomChecks: boolean | 'all') => {
+  const exitCodeOf = async (command: string, severity: string, enforceCustomChecks: boolean | undefined) => {
     const config = {
       plugins: ['./rules.mjs'],
       enforceCustomChecks,

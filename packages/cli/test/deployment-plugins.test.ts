@@ -24,13 +24,13 @@ it('asks only the custom checks about a deployment', async () => {
 
 const plugins = ['./not-installed.mjs']
 
-it('removes a deployment without a plugin that cannot be loaded', async () => {
-  expect(await prepareWith({ plugins }, true)).toMatchObject({ checks: [] })
+it('removes a deployment without a plugin that cannot be loaded, if custom checks are not enforced', async () => {
+  expect(await prepareWith({ plugins, enforceCustomChecks: false }, true)).toMatchObject({ checks: [] })
 })
 
 it.each<[string, Config, boolean]>([
   ['to register a deployment', { plugins }, false],
-  ['to remove one if custom checks are enforced', { plugins, enforceCustomChecks: 'all' }, true],
+  ['to remove one', { plugins }, true],
 ])('needs that plugin %s', async (_, config, isRemoval) => {
   await expect(prepareWith(config, isRemoval)).rejects.toMatchObject({ code: 'RP1101' })
 })
@@ -39,6 +39,7 @@ it('does not take an unexpected error for a plugin that is not installed', async
   const loaded = loadedFrom({ plugins: [definePlugin('acme', [])] })
   const settings = resolveSettings({ flags: {}, env: {}, config: loaded })
   const config = {
+    enforceCustomChecks: false,
     get checks(): never {
       throw new TypeError('unexpected')
     },

@@ -8,7 +8,7 @@ import { guardIn, verdictIn } from '@restate-preflight/kubernetes/test/guard-sce
 import { checkCluster } from '../src/check/check-cluster.ts'
 import { judgingOf } from '../src/check/judging.ts'
 import { prepare, prepareForRestart } from '../src/plugins/prepare.ts'
-import { compareForBans } from '../src/history/compare-for-bans.ts'
+import { withBanHistory, withHistoryForAdvice } from '../src/history/ban-history.ts'
 import { recorderIn } from '../src/history/recorder.ts'
 import { acme } from './ban-scenes.ts'
 
@@ -50,15 +50,21 @@ export const createCommands = (
   const prepareQuestion = async () => {
     const settings = resolve('default')
     const checks = (await prepareForRestart(loaded, settings)).plan.planned
-    const compared = compareForBans(source, { settings, config, checks })
+    const compared = withBanHistory(source, { settings, config, checks })
     return { tool, signal, checks, source: compared, clock: guardIn({}).clock }
   }
   return {
     check,
     status: async () => {
       const settings = resolve('default')
-      const judging = judgingOf(settings, await prepare(loaded, settings), undefined, tool)
-      return runStatus({ ...judging, source, runId: 'status', signal })
+      const prepared = await prepare(loaded, settings)
+      const judging = judgingOf(settings, prepared, undefined, tool)
+      return runStatus({
+        ...judging,
+        source: withHistoryForAdvice(source, settings, prepared),
+        runId: 'status',
+        signal,
+      })
     },
     canI: async (step: 'restart' | 'remove' = 'restart', node = 'N1', accepted: readonly string[] = []) =>
       (await canI({ ...(await prepareQuestion()), step, nodes: { names: [node] }, accepted })).report,

@@ -4,7 +4,6 @@ import { Config as Oclif } from '@oclif/core'
 import type { Report } from '@restate-preflight/engine'
 import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simulation'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { parse } from 'yaml'
 import Check from '../src/commands/check.ts'
 import Gate from '../src/commands/gate/gate.ts'
 import { temporaryFolder } from './folder.ts'
@@ -108,6 +107,18 @@ describe('the history', () => {
     expect((await record('.', required, broken)).exitCode).toBe(1)
   })
 
+  it.each<[string, number, object]>([
+    ['audit', 3, {}],
+    ['audit', 3, { audit: { extends: 'audit', policy: { minCoverage: 0.5 } } }],
+    ['nightly', 3, { nightly: { extends: 'audit' } }],
+    ['maintenance', 3, {}],
+    ['pre-deploy', 0, {}],
+    ['audit', 0, { audit: { extends: 'audit', policy: { requireHistory: false } } }],
+  ])('that cannot be read ends %s with %i, given the profiles %j', async (profile, exitCode, profiles) => {
+    const line = `check ${profile} --record --history @/. --fail-on high --fail-on-unknown required`
+    expect((await run(line, healthy.addresses, { profiles })).exitCode).toBe(exitCode)
+  })
+
   it('is missed once if its last snapshot is damaged', async () => {
     await record('damaged.db')
     change('damaged.db', `update latest set recording = x'00'`)
@@ -137,20 +148,12 @@ describe('a check that needs a closed port', () => {
     run(`check pre-deploy -o pretty${flags}`, healthy.addresses, config)
   const checks = { [id]: { required: true } }
 
-  it('is named if it is required, and stops the gate with the printed policy', async () => {
-    const policy = { maxFindings: { low: 9 }, requiredChecks: ['health/node-alive'] }
-    const profiles = { 'pre-deploy': { extends: 'pre-deploy', policy } }
-    const { exitCode, stdout } = await gate({ checks, profiles })
-    expect(exitCode).toBe(0)
-    expect(stdout.split('\n\n').at(-1)).toContain(`${id} was skipped`)
-    const printed = parse(/^ *profiles:.*?\n\n/ms.exec(stdout)?.[0] ?? '') as { profiles: typeof profiles }
-    expect(printed.profiles['pre-deploy'].policy).toEqual({
-      ...policy,
-      requiredChecks: ['health/node-alive', id],
-    })
-    const after = await gate({ checks, ...printed })
-    expect(after.exitCode).toBe(3)
-    expect(after.stdout).not.toContain('requiredChecks')
+  it('makes the gate inconclusive if it is required, until the printed flag leaves it out', async () => {
+    const { exitCode, stdout } = await gate({ checks })
+    expect(exitCode).toBe(3)
+    expect(stdout.split('\n\n').at(-1)).toContain(`Inconclusive: ${id} had no result`)
+    const [flag = ''] = /--skip\s+[\w/-]+/.exec(stdout) ?? []
+    expect((await gate({ checks }, ` ${flag.replace(/\s+/, ' ')}`)).exitCode).toBe(0)
   })
 
   it('is not named if it is not required, or was left out on purpose', async () => {

@@ -136,7 +136,7 @@ const situations: readonly Situation[] = [
     first: '▲ production: Cart is public',
     plugins: [['acme', 'D', '1 failed']],
     last: 'Passed with grade D: 1 finding is advisory in default · exit 0',
-    shows: ['Set ingressPrivate.', 'To let these checks stop the gate'],
+    shows: ['Set ingressPrivate.'],
   },
   {
     name: 'a custom rule that is meant to be low',
@@ -156,7 +156,7 @@ const situations: readonly Situation[] = [
     first: '? production could not be checked completely',
     plugins: [servicesPass, ['acme', null, '1 unknown']],
     unknown: 1,
-    last: 'Inconclusive: 1 check could not run · exit 3',
+    last: 'Inconclusive: 1 check could not run · acme/private had no result · exit 3',
     shows: ['no such field'],
     omits: ['of services could not run'],
   },
@@ -164,13 +164,11 @@ const situations: readonly Situation[] = [
     name: 'a required rule without the Admin API',
     snapshot: () => recordingOf('healthy'),
     rule: failingRule,
-    config: { checks: { 'acme/private': { required: true } } },
-    first: '✓ production',
+    first: '? production could not be checked completely',
     plugins: [['health', 'A', '1 passed']],
-    last: 'Passed: grade A for provisioning, health and consistency · acme/private was skipped · exit 0',
-    shows: ['policy: { requiredChecks: [acme/private] }'],
-    gap: 'acme/private is required, but was skipped',
-    row: '· acme/private was skipped',
+    last: 'Inconclusive: acme/private had no result · exit 3',
+    shows: ['--skip acme/private'],
+    gap: 'acme/private is required, but ',
   },
   {
     name: 'an unreadable history',
@@ -333,14 +331,13 @@ describe.each(situations)('$name', (situation) => {
 })
 
 it.each(['pretty', 'markdown', 'html'] as const)(
-  '-v adds the verdict, the score and all advice to %s',
+  '-v adds the verdict and the score to %s',
   async (format) => {
     const report = await reportOn(healthy(), { rule: { ...failingRule, severity: 'low' } })
     const reporter = await formats[format].load()
-    for (const part of [/degraded, grade B \d\d/u, /severity: high/u]) {
-      expect(reporter(report)).not.toMatch(part)
-      expect(reporter(report, { verbose: true })).toMatch(part)
-    }
+    const part = /degraded, grade B \d\d/u
+    expect(reporter(report)).not.toMatch(part)
+    expect(reporter(report, { verbose: true })).toMatch(part)
   },
 )
 

@@ -84,14 +84,6 @@ it('can-i runs the same checks, whatever a profile selects or skips', async () =
   expect(await listChecks({ select: ['health'] })).toEqual(all)
 })
 
-it('can-i does not require a built-in check that needs an expensive fact among others', async () => {
-  const config = await loadConfig({ cwd: import.meta.dirname, env: {} })
-  const { plan } = await prepareForRestart(config, resolveSettings({ flags: {}, env: {}, config }))
-  const required = plan.planned.filter((one) => one.required).map(({ check }) => check)
-  expect(required.map(({ id }) => id)).toContain('consistency/partition-has-log')
-  expect(neededFacts(required).filter(({ costly }) => costly === true)).toEqual([])
-})
-
 it('includes the checks of expensive facts among all checks', async () => {
   const config = await loadConfig({ cwd: import.meta.dirname, env: {} })
   const { plan } = await prepare(config, resolveSettings({ flags: {}, env: {}, config }), { all: true })

@@ -161,22 +161,27 @@ describe.each<[string, string, readonly ClusterBuilder[], ((file: string) => voi
     return { file, commands: createCommands(cluster(), { ...config, ...more }) }
   }
 
-  it('gives a note and no refusal', async () => {
-    const { commands, file } = await prepare()
+  it('only keeps the yes if it could be read', async () => {
+    const { commands, file } = await prepare({
+      profiles: { maintenance: { extends: 'maintenance', policy: { minCoverage: 0 } } },
+    })
     const existed = existsSync(file)
     const { codes, gate, answer, plan, verdict } = await askAll(commands)
-    expect(codes).toEqual(allowed)
+    expect(codes).toEqual(existed && code === 'RP1224' ? allowed : [3, 3, 3, 'denied'])
     for (const { comparedWith } of [gate, answer, plan]) expect(comparedWith?.error?.code).toBe(code)
     expect(verdict.message).toContain('Not compared with the history')
-    expect([gate.grade.letter, existsSync(file)]).toEqual(['A', existed])
+    expect([(await commands.check('pre-deploy')).gate.exitCode, existsSync(file)]).toEqual([0, existed])
+  })
+
+  it('refuses nothing with `requireHistory: false`', async () => {
+    const maintenance = { extends: 'maintenance', policy: { requireHistory: false } }
+    expect((await askAll((await prepare({ profiles: { maintenance } })).commands)).codes).toEqual(allowed)
   })
 
   it('is refused if `maintenance` requires a history', async () => {
     const maintenance = { extends: 'maintenance', policy: { requireHistory: true } }
     const { commands } = await prepare({ profiles: { maintenance } })
-    const { gate, answer, plan, verdict } = await askAll(commands)
-    expect([gate.gate.exitCode, answer.exitCode, verdict.outcome]).toEqual([3, 3, 'denied'])
-    expect(plan.notes.join()).toContain('requireHistory')
+    expect((await askAll(commands)).codes).toEqual([3, 3, 3, 'denied'])
     expect((await commands.canI('restart', 'N1', ['no-history'])).answer).toBe('yes')
   })
 })
@@ -218,10 +223,9 @@ describe('a medium finding that forbids restarts', () => {
   const { damaged = cluster } = reasons['acme/names-are-short long'] ?? {}
 
   it('fails only `maintenance`', async () => {
-    const commands = createCommands(damaged(), { enforceCustomChecks: true, failOn: 'critical' })
+    const commands = createCommands(damaged(), { failOn: 'critical' })
     expect((await commands.check('pre-deploy')).gate.exitCode).toBe(0)
-    const { gate, customChecks } = await commands.check('maintenance')
-    expect(customChecks?.notes.join()).not.toContain('acme/names-are-short')
+    const { gate } = await commands.check('maintenance')
     expect(gate.reasons).toMatchObject([{ rule: 'restarts-allowed', checks: ['acme/names-are-short'] }])
   })
 

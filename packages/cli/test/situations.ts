@@ -23,7 +23,9 @@ const selected = [
 ]
 
 export interface Circumstances {
-  readonly rule?: Check
+  readonly rule?: Check | readonly Check[]
+  /** What a read of these facts returns. Default: the snapshots of the recording. */
+  readonly read?: (snapshot: Snapshot, needs: ReadonlySet<string>) => Snapshot
   readonly config?: Config
   readonly advisory?: readonly string[]
   readonly waivers?: readonly Waiver[]
@@ -34,8 +36,8 @@ export interface Circumstances {
 
 /** The report of a few checks for the configured cluster `production`. */
 export const reportOn = async (snapshot: Snapshot, circumstances: Circumstances = {}): Promise<Report> => {
-  const { rule, advisory = [], waivers = [], hasBrokenHistory = false } = circumstances
-  const custom = rule === undefined ? [] : [definePlugin('acme', [rule])]
+  const { rule, read, advisory = [], waivers = [], hasBrokenHistory = false } = circumstances
+  const custom = rule === undefined ? [] : [definePlugin('acme', [rule].flat())]
   const config: Config = {
     clusters: { production: { addresses: ['http://127.0.0.1:9'] } },
     profiles: { default: { select: [...selected, ...custom.map(({ namespace }) => namespace)], advisory } },
@@ -54,7 +56,12 @@ export const reportOn = async (snapshot: Snapshot, circumstances: Circumstances 
     prepared: await prepare(loaded, settings),
     waivers: { file: 'waivers.yaml', waivers },
     tool: { name: 'restate-preflight', version: '0.0.0' },
-    open: async () => ({ ...recordedSource(snapshot), live: true, [Symbol.asyncDispose]: async () => {} }),
+    open: async () => ({
+      ...recordedSource(snapshot),
+      ...(read && { collect: async ({ needs }) => read(snapshot, needs) }),
+      live: true,
+      [Symbol.asyncDispose]: async () => {},
+    }),
     openRecorder: isRecorded ? () => recorderIn(history, settings, { onFailure: () => {} }) : undefined,
     signal: new AbortController().signal,
   })

@@ -55,6 +55,10 @@ export const gateOfProfile = (name: string, config: Config): 'pre-deploy' | 'mai
     (one) => one === 'pre-deploy' || one === 'maintenance',
   ) ?? null
 
+/** Whether a profile is, replaces or extends `audit`. */
+export const isAuditProfile = (name: string, config: Config): boolean =>
+  name === 'audit' || layersOf(name, config).some((layer) => layer.extends === 'audit')
+
 const builtinProfile = (name: string, config: Config): ProfileConfig => {
   const profile = ownEntry<ProfileConfig>(builtinProfiles, name)
   if (profile !== undefined) return profile

@@ -17,7 +17,7 @@ import {
 import type { LoadedConfig } from './load-config.ts'
 import { outageLimitsOf } from './outage-limits.ts'
 import { asText } from './parse-text.ts'
-import { gateOfProfile, profileOf } from './profiles.ts'
+import { gateOfProfile, isAuditProfile, profileOf } from './profiles.ts'
 import { type ConfigKey, type SettingRow, settingTable } from './setting-table.ts'
 import {
   type SettingFlags,
@@ -92,6 +92,7 @@ export const resolveSettings = (input: SettingsInput): Settings => {
     ...Object.fromEntries(settings.map(([name, { value }]) => [name, value])),
     usesKubernetes,
     gate: gateOfProfile(profileName.value, config),
+    isAudit: isAuditProfile(profileName.value, config),
     listedBy: { select: listedBy('select'), skip: listedBy('skip') },
     counted: countedChecks(
       profileName.value,

@@ -19,6 +19,8 @@ export interface Settings extends RowValues {
   readonly importDirectories?: readonly string[] | undefined
   /** The built-in gate that the profile is or extends; null for other profiles. */
   readonly gate: 'pre-deploy' | 'maintenance' | null
+  /** Whether the profile is or extends `audit`. */
+  readonly isAudit: boolean
   /** Whether a list comes from the profile, or from a flag or variable that replaces it. */
   readonly listedBy: Readonly<Record<'select' | 'skip', 'profile' | 'caller'>>
   /** The names of all clusters in the configuration. */

@@ -90,6 +90,7 @@ export {
   noFabricAddress,
   onlyForSteps,
   outOfScope,
+  singleAddressOnly,
   whyServicesAreLeftOut,
 } from './evaluate/scope.ts'
 export { checkCostText, costOf, requestsOf, typicalSize } from './checks/cost.ts'

@@ -38,8 +38,9 @@ export {
 } from './report/all-clusters.ts'
 export { buildReport, buildStatus } from './report/build-report.ts'
 export { gateAgain } from './report/gate-again.ts'
-export { withUnreadHistory, withUnrecordedRun } from './report/history-failure.ts'
-export { historyFailureTexts } from './report/policy-rules.ts'
+export { concludeReport } from './report/conclude.ts'
+export { historyFailureTexts, needsHistory } from './report/history-rule.ts'
+export { isUnreached } from './report/required-results.ts'
 export { hasOpenTargets, isAwaited, isIncomplete } from './report/gate.ts'
 export type * from './show-calls/calls-report.ts'
 export { type CallsInput, listCallIds, showCalls } from './show-calls/show-calls.ts'
@@ -61,7 +62,7 @@ export {
 } from './report/outages-in-report.ts'
 export { pluginsOf, resultOfCheck } from './report/plugin-grades.ts'
 export type { CheckResult, PluginReport } from './report/plugin-report.ts'
-export type { AuditChange, CustomNotes } from './report/report.ts'
+export type { AuditChange } from './report/report.ts'
 export { parseReport } from './report/parse-report.ts'
 export {
   type CheckOutcome,
@@ -111,7 +112,6 @@ export { comparedFacts, metadataEvents } from './compare/metadata/metadata-event
 export type { MetadataEvent } from './report/history-report.ts'
 export type { MetadataStoreReport } from './report/overview/index.ts'
 export { matchesSelector } from './select/plan.ts'
-export { refusesFrom } from './report/steps/step-checks.ts'
 export {
   attachBanHistory,
   type BanHistory,

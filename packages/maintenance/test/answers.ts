@@ -17,6 +17,7 @@ export const answerFor = (
     lifecycle: lifecycleOf(snapshot),
     danger: null,
     doubt: null,
+    uncompared: null,
     question,
     earlier: null,
     startedMs: Date.parse(snapshot.endedAt),

@@ -1,23 +1,23 @@
 import { randomUUID } from 'node:crypto'
 import type { Settings } from '@restate-preflight/config'
-import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import type { Snapshot } from '@restate-preflight/core'
 import { markReportedLosses } from '@restate-preflight/core/host'
 import {
   comparedWith,
+  concludeReport,
   type RunInput,
   type RunResult,
   runChecks,
   type WaiverSet,
-  withUnreadHistory,
-  withUnrecordedRun,
 } from '@restate-preflight/engine'
-import { withCustomNotes } from '../plugins/custom-notes.ts'
+import { listGuards } from '@restate-preflight/engine/parts'
+import { describeCustomChecks } from '../plugins/custom-results.ts'
+import { withBanHistory, withHistoryForAdvice } from '../history/ban-history.ts'
 import type { Recorder } from '../history/recorder.ts'
 import { type Judging, judgingOf } from './judging.ts'
 import { throughKnownNodes } from '../connect/known-nodes.ts'
 import { openOrExplain } from '../connect/open-or-explain.ts'
 import type { Prepared } from '../plugins/prepare.ts'
-import { withSkippedRequired } from './skipped-required.ts'
 import type { Progress } from '../output/progress.ts'
 import type { OpenSource } from '../connect/disposable-source.ts'
 
@@ -65,6 +65,7 @@ export const checkCluster = async (input: CheckClusterInput): Promise<RunResult>
     ...judgingOf(settings, prepared, waivers, tool),
     policy,
     source: earlier === undefined ? source : comparedWith(source, earlier),
+    findHistoryError: recorder && (() => recorder.error()),
     also: input.also ?? [],
     isFrequent: input.isFrequent,
     runId: input.runId ?? randomUUID(),
@@ -76,44 +77,26 @@ export const checkCluster = async (input: CheckClusterInput): Promise<RunResult>
   })
   progress?.done()
   const recording = markReportedLosses(result.recording, result.report)
-  let { report } = result
-  const readError = recorder?.error() ?? null
-  if (readError !== null)
-    report = withUnreadHistory(report, readError, {
-      planned: prepared.plan.planned,
-      snapshot: recording,
-      policy,
-    })
-  else if (recorder !== undefined && lacksEarlierRun(result, prepared))
-    report = { ...report, firstRecordedRun: true }
-  report = withCustomNotes(withSkippedRequired(report, prepared, settings), prepared, settings)
-  if (recorder === undefined || !shouldRecord()) return { report, recording }
+  const described = describeCustomChecks(result.report, prepared.plugins, settings)
+  if (recorder === undefined || !shouldRecord()) return { report: described, recording }
 
-  report = await recorder.record({ report, recording })
-  const recordError = recorder.error()
-  if (recordError !== null) report = withUnrecordedRun(report, recordError, policy)
-  return { report, recording }
+  const report = await recorder.record({ report: described, recording })
+  const error = recorder.error()
+  if (error === null || report.history !== undefined) return { report, recording }
+  const unrecorded = { ...report, history: { failed: 'record', error, notChecked: [] } } as const
+  const context = { plan: prepared.plan, nowMs: (input.now ?? Date.now)() }
+  return { report: concludeReport(unrecorded, policy, context), recording }
 }
 
-/** A recorded run is compared anyway. */
+/** A recorded run is compared anyway. Only `maintenance` lets the history change its result. */
 const openForRun = async ({
   open,
   openRecorder,
   settings,
   prepared,
 }: CheckClusterInput): Promise<OpenSource> => {
-  if (settings.gate !== 'maintenance' || openRecorder !== undefined) return open()
-  const { compareForBans } = await import('../history/compare-for-bans.ts')
-  const { planned, unplannedGuards = [] } = prepared.plan
-  return compareForBans(await open(), {
-    settings,
-    config: prepared.config,
-    checks: [...planned, ...unplannedGuards],
-  })
+  const source = await open()
+  if (openRecorder !== undefined) return source
+  if (settings.gate !== 'maintenance') return withHistoryForAdvice(source, settings, prepared)
+  return withBanHistory(source, { settings, config: prepared.config, checks: listGuards(prepared.plan) })
 }
-
-/** A cluster that does not answer may only not have been recognized in the history. */
-const lacksEarlierRun = ({ report, recording }: RunResult, { plan }: Prepared): boolean =>
-  report.cluster.lifecycle.state !== 'no-contact' &&
-  valueOf(recording, facts.earlierSnapshot) === undefined &&
-  plan.planned.some(({ check }) => check.phase === 'compared')

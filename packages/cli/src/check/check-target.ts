@@ -1,5 +1,11 @@
 import type { LoadedConfig, Settings } from '@restate-preflight/config'
-import { abortCause, type Report, type RunResult, signalExitCode } from '@restate-preflight/engine'
+import {
+  abortCause,
+  concludeReport,
+  type Report,
+  type RunResult,
+  signalExitCode,
+} from '@restate-preflight/engine'
 import { type RunFlags, startRun } from '../running/command-run.ts'
 import { deliverSignals } from '../processes/signals.ts'
 import { checkCluster, type CheckClusterInput } from './check-cluster.ts'
@@ -42,19 +48,10 @@ export const checkTarget = async (settings: Settings, request: CheckRequest): Pr
     progress,
   })
   await deliverSignals()
-  return { report: run.completed(withInterruption(report, signal)), recording }
-}
-
-/** After a signal, the gate does not pass, even if the report is complete. The exit code shows the signal. */
-const withInterruption = (report: Report, signal: AbortSignal): Report => {
-  const cause = abortCause(signal)
-  const exitCode = signalExitCode(cause)
-  if (cause === null || exitCode === null) return report
-  if (!report.gate.passed) return { ...report, gate: { ...report.gate, exitCode } }
-  const name = 'run-complete'
-  const reasons = [{ rule: name, checks: [], text: `the run received ${cause}` }, ...report.gate.reasons]
-  const rules = report.gate.rules.map((rule) =>
-    rule.name === name ? { ...rule, actual: cause, held: false } : rule,
-  )
-  return { ...report, gate: { passed: false, exitCode, reasons, rules } }
+  // After a signal, the gate does not pass, even if the report is complete.
+  const abortedBy = abortCause(signal)
+  const context = { plan: prepared.plan, nowMs: Date.now(), abortedBy }
+  const last =
+    signalExitCode(abortedBy) === null ? report : concludeReport(report, input.policy ?? settings, context)
+  return { report: run.completed(last), recording }
 }

@@ -8,6 +8,7 @@ import {
   type StatusReport,
 } from '@restate-preflight/engine'
 import { guardsAmong } from '@restate-preflight/engine/parts'
+import { withHistoryForAdvice } from '../history/ban-history.ts'
 import { loadBuiltinPlugins } from '../plugins/builtin-plugins.ts'
 import { prepareForRestart } from '../plugins/prepare.ts'
 
@@ -18,15 +19,21 @@ export const examineRestarts = async (
   settings: Settings,
 ): Promise<StatusReport> => {
   const plan = await loadPlan(loaded, settings)
+  const read = { live: true, collect: async () => snapshot, [Symbol.asyncDispose]: async () => undefined }
+  const { signal } = new AbortController()
+  const compared = await withHistoryForAdvice(read, settings, { config: loaded.config, plan }).collect({
+    needs: new Set(),
+    signal,
+  })
   return runStatus({
-    source: recordedSource(snapshot),
+    source: recordedSource(compared),
     plan: { ...plan, planned: guardsAmong(plan.planned) },
     policy: { failOn: 'never', failOnUnknown: 'never' },
     confirm: 'off',
     tool: { name: '', version: '', plugins: [] },
     profile: 'default',
     runId: '',
-    signal: new AbortController().signal,
+    signal,
   })
 }
 

@@ -21,8 +21,6 @@ const template = `# Settings for restate-preflight. Everything is optional; "res
 
 # Custom checks: npm packages or paths.
 # plugins: [./my-checks.ts]
-# A high finding of your rules stops the gate.
-enforceCustomChecks: all
 
 # Lowest severity that fails a check: low, medium, high or critical.
 failOn: high

@@ -1,6 +1,20 @@
+import { once } from 'node:events'
 import type { Settings } from '@restate-preflight/config'
-import { facts, PreflightError, type RecordedHistory, type Snapshot, valueOf } from '@restate-preflight/core'
-import { messageOf, withEarlierSnapshot } from '@restate-preflight/core/host'
+import {
+  type ErrorRecord,
+  errorRecord,
+  facts,
+  PreflightError,
+  type Snapshot,
+  valueOf,
+} from '@restate-preflight/core'
+import {
+  looksLikeDatabase,
+  messageOf,
+  toErrorRecord,
+  withEarlierSnapshot,
+} from '@restate-preflight/core/host'
+import type { BanHistory } from '@restate-preflight/engine'
 import { historyName, historyReader, openHistory } from '@restate-preflight/history'
 import { clusterOf } from './recorder.ts'
 
@@ -8,42 +22,83 @@ interface ReadOptions {
   readonly settings: Pick<Settings, 'cluster' | 'diskCapacityBytes'>
   /** Whether a check needs `facts.history`. */
   readonly needsCounts: boolean
+  readonly timeoutMs: number
   readonly signal: AbortSignal
 }
 
-interface LastRun {
-  readonly earlier: Snapshot
-  readonly recorded?: RecordedHistory
-}
+type LastRun = Pick<BanHistory, 'earlier' | 'recorded'>
 
-/**
- * What a history has of the cluster of a snapshot. It is only read.
- * @throws PreflightError RP1224 if it has no run of this cluster, RP1240 if the last one is damaged, or an error of `openHistory`.
- */
+/** What a history has of the cluster of a snapshot, or why it has nothing. It is only read. */
 export const readLastRun = async (
   location: string,
   snapshot: Snapshot,
-  { settings, needsCounts, signal }: ReadOptions,
-): Promise<LastRun> => {
-  const target = historyName(location)
-  const onDamage = (error: PreflightError): never => {
-    throw error
+  options: ReadOptions,
+): Promise<BanHistory> => {
+  const history = historyName(location)
+  const end = new AbortController()
+  const signal = AbortSignal.any([options.signal, end.signal])
+  const timer = setTimeout(() => end.abort(), options.timeoutMs)
+  const late = async (): Promise<never> => {
+    if (!signal.aborted) await once(signal, 'abort')
+    const message = `${history} did not answer within ${options.timeoutMs / 1_000} s.`
+    throw new PreflightError(looksLikeDatabase(location) ? 'RP1242' : 'RP1221', message, { target: history })
   }
-  await using history = await openHistory(location, { readOnly: true, signal, busyTimeoutMs: 2_000 })
+  try {
+    const last = await Promise.race([late(), openAndRead(location, snapshot, { ...options, signal })])
+    if (last?.earlier !== undefined)
+      return { ...last, comparison: { history, runAt: last.earlier.endedAt, error: null } }
+    const error = errorRecord('RP1224', {
+      target: history,
+      message: `${history} has no run of this cluster.`,
+    })
+    return { comparison: { history, runAt: null, error } }
+  } catch (error) {
+    return { comparison: { history, runAt: null, error: describeFailure(error), isUnreadable: true } }
+  } finally {
+    clearTimeout(timer)
+    end.abort()
+  }
+}
+
+/** The usual advice for a missing history is to record a run. Under a mistyped name, that would start an empty one and end the refusal. */
+const describeFailure = (error: unknown): ErrorRecord => {
+  const record = toErrorRecord(error)
+  if (record.code !== 'RP1224') return record
+  const fix =
+    'Name the history that your audits write, in --history, RESTATE_PREFLIGHT_HISTORY or the configuration.'
+  return errorRecord('RP1224', { target: record.target, message: record.message, fix })
+}
+
+/** Null if the history has no run of this cluster. */
+const openAndRead = async (
+  location: string,
+  snapshot: Snapshot,
+  { settings, needsCounts, timeoutMs, signal }: ReadOptions,
+): Promise<LastRun | null> => {
+  await using history = await openHistory(location, { readOnly: true, signal, busyTimeoutMs: timeoutMs })
+  const fingerprint = valueOf(snapshot, facts.nodesConfiguration)?.clusterFingerprint ?? null
   const cluster = await clusterOf(history, settings.cluster, snapshot)
-  const earlier = cluster === undefined ? null : await history.latest(cluster.id, onDamage)
+  if (cluster === undefined) return null
+  const earlier = await history.latest(cluster.id, { fingerprint, onDamage: rethrow })
   // Another cluster can have had the same name or address.
-  if (cluster === undefined || earlier === null || !isSameCluster(snapshot, earlier, target))
-    throw new PreflightError('RP1224', `${target} has no run of this cluster.`, { target })
+  if (earlier === null || readFingerprint(snapshot, earlier, historyName(location)) !== fingerprint)
+    return null
   if (!needsCounts) return { earlier }
   const until = { now: Date.now(), diskCapacityBytes: settings.diskCapacityBytes }
   return { earlier, recorded: await historyReader()(history, cluster, until) }
 }
 
-const isSameCluster = (snapshot: Snapshot, earlier: Snapshot, target: string): boolean => {
+const rethrow = (error: PreflightError): never => {
+  throw error
+}
+
+const readFingerprint = (
+  snapshot: Snapshot,
+  earlier: Snapshot,
+  target: string,
+): string | null | undefined => {
   try {
-    const compared = valueOf(withEarlierSnapshot(snapshot, earlier), facts.earlierSnapshot)
-    return compared?.fingerprint === valueOf(snapshot, facts.nodesConfiguration)?.clusterFingerprint
+    return valueOf(withEarlierSnapshot(snapshot, earlier), facts.earlierSnapshot)?.fingerprint
   } catch (error) {
     const message = `${target}: the snapshot of the last run is damaged: ${messageOf(error)}`
     throw new PreflightError('RP1240', message, { target })

@@ -108,7 +108,9 @@ export const recorderIn = (
     }
   }
   let damage: unknown
-  const earlierOf = onceFor(({ id }) => history.latest(id, (error) => (damage = error)))
+  const earlierOf = onceFor(({ id }, fingerprint) =>
+    history.latest(id, { fingerprint, onDamage: (error) => (damage = error) }),
+  )
   const historyOf = onceFor((cluster) =>
     readHistory(history, cluster, { now: Date.now(), diskCapacityBytes: settings.diskCapacityBytes }),
   )
@@ -120,10 +122,10 @@ export const recorderIn = (
         const recorded = await attempt(async () => {
           const cluster = await clusterOf(history, settings.cluster, snapshot)
           if (cluster === undefined) return snapshot
-          const earlier = await earlierOf(cluster)
+          const earlier = await earlierOf(cluster, snapshot)
           const compared = earlier === null ? snapshot : withEarlierSnapshot(snapshot, earlier)
           return request.needs.has(facts.history.id)
-            ? withRecordedHistory(compared, await historyOf(cluster))
+            ? withRecordedHistory(compared, await historyOf(cluster, snapshot))
             : compared
         })
         return recorded ?? snapshot
@@ -133,7 +135,7 @@ export const recorderIn = (
     record: async (result) => {
       const report = await attempt(async () => {
         const cluster = await clusterOf(history, settings.cluster, result.recording)
-        const earlier = cluster === undefined ? null : await earlierOf(cluster)
+        const earlier = cluster === undefined ? null : await earlierOf(cluster, result.recording)
         if (earlier === null) return history.record({ ...result, watched })
         // With `--since`, the run was compared with a file, which does not know what earlier runs have seen.
         return history.record({
@@ -169,11 +171,13 @@ export const clusterOf = (
 }
 
 /** Reads something about a cluster only once, so that all snapshots of a run are compared with the same data. */
-const onceFor = <T>(read: (cluster: RecordedCluster) => T) => {
-  const known = new Map<number, { readonly value: T }>()
-  return (cluster: RecordedCluster): T => {
-    const found = known.get(cluster.id) ?? { value: read(cluster) }
-    known.set(cluster.id, found)
+const onceFor = <T>(read: (cluster: RecordedCluster, fingerprint: string | null) => T) => {
+  const known = new Map<string, { readonly value: T }>()
+  return (cluster: RecordedCluster, snapshot: Snapshot): T => {
+    const fingerprint = valueOf(snapshot, facts.nodesConfiguration)?.clusterFingerprint ?? null
+    const key = `${cluster.id} ${fingerprint ?? cluster.fingerprint}`
+    const found = known.get(key) ?? { value: read(cluster, fingerprint) }
+    known.set(key, found)
     return found.value
   }
 }

@@ -1,4 +1,4 @@
-import { countedChecks, type Settings } from '@restate-preflight/config'
+import type { Settings } from '@restate-preflight/config'
 import type { Check, Config, Plugin } from '@restate-preflight/core'
 import { collectorsOf, isBuiltin } from '@restate-preflight/core/host'
 
@@ -6,40 +6,34 @@ export const customChecksIn = (plugins: readonly Plugin[]): readonly Check[] =>
   plugins.filter(({ name }) => !isBuiltin(name)).flatMap(({ checks }) => checks)
 
 /** Whether the profile selects the checks, and extends a gate or lets the fix of a service through as a gate does. */
-export const isGateProfile = ({ gate, advisory, listedBy }: Settings): boolean =>
+const isGateProfile = ({ gate, advisory, listedBy }: Settings): boolean =>
   (gate !== null || advisory.includes('services')) && listedBy.select === 'profile'
 
-export const enforcesCustomChecks = ({ enforceCustomChecks = false }: Config): boolean =>
+export const enforcesCustomChecks = ({ enforceCustomChecks }: Config): boolean =>
   enforceCustomChecks !== false
 
-/** The settings of checks after `enforceCustomChecks: all`, which only applies once the plugins are loaded. */
+/** The settings of checks in which each custom check is required, unless the configuration says otherwise. */
 export const requireCustomChecks = (
   settings: Settings,
   plugins: readonly Plugin[],
   config: Config,
-): Pick<Settings, 'checks' | 'counted'> => {
-  if (config.enforceCustomChecks !== 'all') return settings
+): Settings['checks'] => {
+  const { enforceCustomChecks = 'all' } = config
+  if (enforceCustomChecks !== 'all') return settings.checks
   const checks = { ...settings.checks }
-  const counted = [...settings.counted]
-  for (const check of customChecksIn(plugins)) {
-    const setting = checks[check.id] ?? { enabled: true, options: {} }
-    if (setting.required !== undefined) continue
-    checks[check.id] = { ...setting, required: true }
-    if (countsIfRequired(check, settings, config)) counted.push(check.id)
+  for (const { id } of customChecksIn(plugins)) {
+    const setting = checks[id] ?? { enabled: true, options: {} }
+    checks[id] = { ...setting, required: setting.required ?? true }
   }
-  return { checks, counted }
+  return checks
 }
 
-/** Whether `required: true` has priority over the `advisory` of the profile. */
-export const countsIfRequired = ({ id }: Check, { profile }: Settings, config: Config): boolean =>
-  countedChecks(profile, { ...config, checks: { [id]: { required: true } } }, []).includes(id)
-
-/** The selection with `enforceCustomChecks`. */
+/** The selection of a gate with the custom checks. Those about services only warn, like the built-in ones, unless they are required. */
 export const enforcing = (
   settings: Settings,
   plugins: readonly Plugin[],
 ): Pick<Settings, 'select' | 'advisory'> => {
-  const { select, advisory } = settings
+  const { select, advisory, checks: configured } = settings
   if (!isGateProfile(settings)) return { select, advisory }
   const custom = plugins.filter(({ name, checks }) => !isBuiltin(name) && checks.length > 0)
   return {
@@ -47,7 +41,10 @@ export const enforcing = (
     advisory: [
       ...advisory,
       ...customChecksIn(custom)
-        .filter((check) => advisory.includes('services') && readsServices(check))
+        .filter(
+          (check) =>
+            advisory.includes('services') && readsServices(check) && configured[check.id]?.required !== true,
+        )
         .map(({ id }) => id),
     ],
   }

@@ -1,11 +1,5 @@
-import {
-  type Check,
-  type Config,
-  type FactDefinition,
-  type Plugin,
-  PreflightError,
-} from '@restate-preflight/core'
-import { collectorsOf, isCustomCheck, neededFacts, shellWord } from '@restate-preflight/core/host'
+import { type Config, type FactDefinition, type Plugin, PreflightError } from '@restate-preflight/core'
+import { collectorsOf, shellWord } from '@restate-preflight/core/host'
 import {
   type Plan,
   planChecks,
@@ -59,7 +53,7 @@ export const prepare = async (
     readonly affordable?: readonly string[]
   } = {},
 ): Promise<Prepared> => {
-  const { skip, costly } = settings
+  const { skip, costly, counted } = settings
   const plugins = await loadConfiguredPlugins(settings)
   await validateChecks(
     loaded,
@@ -68,9 +62,10 @@ export const prepare = async (
     settings.cluster,
   )
   const collectors = planCollectors(plugins, settings.collectors)
-  const { checks, counted } = requireCustomChecks(settings, plugins, loaded.config)
+  const checks = requireCustomChecks(settings, plugins, loaded.config)
   const { select, advisory } =
-    enforcesCustomChecks(loaded.config) && !forStep ? enforcing(settings, plugins) : settings
+    enforcesCustomChecks(loaded.config) && !forStep ? enforcing({ ...settings, checks }, plugins) : settings
+  const enforced = enforcesCustomChecks(loaded.config) ? customChecksIn(plugins) : []
   try {
     const plan = planChecks(plugins, {
       select,
@@ -79,7 +74,7 @@ export const prepare = async (
       counted,
       settings: checks,
       costly: costly || all,
-      affordable: [...affordable, ...findDemandedChecks(settings, plugins)],
+      affordable: [...affordable, ...enforced.map(({ id }) => id), ...findDemandedChecks(settings, plugins)],
       onRequest: all,
       forStep,
       read,
@@ -100,24 +95,15 @@ export const prepare = async (
  * nodes.
  * @throws PreflightError RP1002 to RP1004, RP1101 to RP1108.
  */
-export const prepareForRestart = async (loaded: LoadedConfig, settings: Settings): Promise<Prepared> => {
-  const prepared = await prepare(
+export const prepareForRestart = (loaded: LoadedConfig, settings: Settings): Promise<Prepared> =>
+  prepare(
     loaded,
     { ...settings, select: [], skip: [], advisory: ['services'], counted: [], costly: true },
     { forStep: true },
   )
-  // Most saved snapshots lack the expensive facts, and still get an answer.
-  const planned = prepared.plan.planned.map((one) =>
-    isCostlyBuiltin(one.check) ? { ...one, required: false } : one,
-  )
-  return { ...prepared, plan: { ...prepared.plan, planned } }
-}
-
-const isCostlyBuiltin = (check: Check): boolean =>
-  !isCustomCheck(check.id) && neededFacts([check]).some(({ costly }) => costly === true)
 
 /**
- * The same for `gate`. With `enforceCustomChecks`, `pre-deploy` also asks the checks with `facts.step`, whatever is selected.
+ * The same for `gate`. `pre-deploy` also asks the checks with `facts.step`, whatever is selected.
  * @throws PreflightError RP1002 to RP1004, RP1101 to RP1108.
  */
 export const prepareForGate = async (loaded: LoadedConfig, settings: Settings): Promise<Prepared> => {
@@ -126,7 +112,7 @@ export const prepareForGate = async (loaded: LoadedConfig, settings: Settings): 
   const { planned } = planChecks(prepared.plugins, {
     select: [],
     skip: [],
-    settings: requireCustomChecks(settings, prepared.plugins, loaded.config).checks,
+    settings: requireCustomChecks(settings, prepared.plugins, loaded.config),
     forStep: true,
   })
   const ofDeployment = planned.filter(({ check }) =>

@@ -1,11 +1,13 @@
 import type { Settings } from '@restate-preflight/config'
 import type { Severity } from '@restate-preflight/core'
 import { formatDuration } from '@restate-preflight/core/host'
+import { needsHistory } from '@restate-preflight/engine'
 
-type Judging = Pick<Settings, 'failOn' | 'failOnUnknown' | 'policy'>
+type Judging = Pick<Settings, 'failOn' | 'failOnUnknown' | 'policy'> &
+  Partial<Pick<Settings, 'gate' | 'isAudit'>>
 
 /** The rules of a gate as sentences, for `config validate`. */
-export const policyWords = ({ failOn, failOnUnknown, policy }: Judging): readonly string[] => [
+export const policyWords = ({ failOn, failOnUnknown, policy, ...profile }: Judging): readonly string[] => [
   failOn === 'never' ? 'Findings never fail the gate.' : `The gate fails on ${findingsOf(failOn)}.`,
   unknownWords[failOnUnknown],
   ...Object.entries(policy.maxFindings ?? {}).map(
@@ -20,8 +22,8 @@ export const policyWords = ({ failOn, failOnUnknown, policy }: Judging): readonl
   ...(policy.maxAgeMs === undefined
     ? []
     : [`It is inconclusive if the snapshot or report is older than ${formatDuration(policy.maxAgeMs)}.`]),
-  ...(policy.requireHistory === true
-    ? ['With --record, it is inconclusive if the history cannot be read or written.']
+  ...(needsHistory({ policy, ...profile })
+    ? ['If it uses a history, it is inconclusive if that cannot be read or written.']
     : []),
   'The gate command is inconclusive if a waiver that covers a finding has expired since the check.',
   'With gate --report, it is inconclusive if the report does not contain a required check.',

@@ -12,7 +12,7 @@ import { messageOf } from '../words/unknown-values.ts'
 import { contextFile, contextFor } from './context.ts'
 import type { EvaluationInput, Judgement, Outcome } from './outcome.ts'
 import { messageWithPlace } from './place.ts'
-import { isAboutStep, outOfScope } from './scope.ts'
+import { isAboutStep, outOfScope, singleAddressOnly } from './scope.ts'
 import { targetsOf } from './targets.ts'
 import { whyTooOld } from '../versions/too-old.ts'
 
@@ -145,9 +145,7 @@ const withoutWhatWasNotAsked = (outcome: Outcome): Outcome => {
   if (outcome.kind !== 'unknown') return outcome
   if (isOutOfReach(outcome.error))
     return { kind: 'skipped', reason: 'this machine cannot reach nodes that are alive', outOfReach: true }
-  return outcome.error.code === 'RP6005'
-    ? { kind: 'skipped', reason: 'the node was skipped (--single-address)' }
-    : outcome
+  return outcome.error.code === 'RP6005' ? { kind: 'skipped', reason: singleAddressOnly } : outcome
 }
 
 const failed = (code: 'RP7001' | 'RP7003', check: Check, reason: string): Outcome => ({

@@ -21,6 +21,9 @@ export const isWithoutNodes = ({ addresses, adminUrl }: Snapshot): boolean =>
 /** Why the nodes are not part of a snapshot that was read from the Admin API alone. */
 export const noFabricAddress = 'no fabric address was given'
 
+/** Why a check is skipped that needs other nodes than the given one. */
+export const singleAddressOnly = 'the node was skipped (--single-address)'
+
 /** Why a check is skipped: it is about a part of the cluster that the snapshot does not cover. Null if the check can run. */
 export const outOfScope = (check: Check, snapshot: Snapshot): string | null => {
   // A skipped check would allow the step. Without a fact that it reads, it is unknown instead.

@@ -38,7 +38,7 @@ export interface ConfigFile {
   readonly plugins?: readonly string[]
   /** Whether to load the built-in plugins. Default true. */
   readonly builtinPlugins?: boolean
-  /** With `all`, a high finding of a custom check also stops `pre-deploy`, `maintenance` and the profiles that extend them: each custom check has `required: true`, unless `checks` sets it to false. With `true`, custom checks run there, but those about services only warn. Default false. */
+  /** With `all`, each custom check has `required: true`, unless `checks` sets it to false. With `true`, those about services only warn in `pre-deploy`, `maintenance` and the profiles that extend them. With `false`, none runs there. Default `all`. */
   readonly enforceCustomChecks?: boolean | 'all'
   /** Profiles by name. A profile with the name of a built-in profile replaces it. */
   readonly profiles?: { readonly [name: string]: ProfileConfig }
@@ -221,7 +221,7 @@ export interface PolicyConfig {
   readonly minCoverage?: number
   /** Maximum age of a saved snapshot or report. */
   readonly maxAge?: Duration
-  /** Whether a run of `serve` or with `--record` is inconclusive if it cannot read the history, or cannot be recorded. In `maintenance`, it also applies to the comparison before a restart. Default false. */
+  /** Whether a run of `serve` or with `--record` is inconclusive if it cannot read the history, or cannot be recorded. In `maintenance`, it also applies to the comparison before a restart, and `true` also demands a run of the cluster. Default: set in `audit`, `maintenance` and the profiles that extend them. */
   readonly requireHistory?: boolean
 }
 

@@ -104,10 +104,9 @@ it('shows a check the registry as Restate would', () => {
   seen.length = 0
   judge(check, mail, { options })
   expect(seen[0]).toMatchObject({ deployments: [{ id: 'dp_1' }, { ...options, revisions: [1] }] })
-  const reasons: string[] = []
-  const onLeftOut = (reason: string) => void reasons.push(reason)
-  judge(check, mail, { address: null, checks: [{ check, required: true, options: {}, onLeftOut }] })
-  expect(reasons).toEqual(['it reads deployments, and a manifest has no address'])
+  expect(judge(check, mail, { address: null }).notes).toContain(
+    `${check.id} did not run: it reads deployments, and a manifest has no address.`,
+  )
 })
 
 const noForce = defineCheck({

@@ -73,7 +73,6 @@ export const runCustomChecks = (
   const all = after === undefined ? [] : checksOfRegistry(question.checks)
   if (after === undefined || all.length === 0) return { caused: [], unknown: [], notes: [] }
   const left = all.filter(({ check }) => question.address === null && reads(check, facts.deployments))
-  for (const { onLeftOut } of left) onLeftOut?.('it reads deployments, and a manifest has no address')
   const plan = all.filter((planned) => !left.includes(planned))
   const judged = judgeSnapshot(plan, after, lifecycleOf(after))
   const today = foundIn(judgeSnapshot(plan, before, lifecycleOf(before)), before)
@@ -104,13 +103,18 @@ export const runCustomChecks = (
         ? { check: check.id, error: outcome.error }
         : [],
     ),
-    notes: open
-      .filter((one) => (isOld(one) ? !foreign.has(identityOf(one)) : !counts(one)))
-      .map((one) =>
-        isOld(one)
-          ? `${one.check} already reports: ${findingSummaryOf(known.get(identityOf(one))?.[0] ?? one)}.`
-          : `${one.check} would report, as ${one.severity}: ${findingSummaryOf(one)}.`,
+    notes: [
+      ...left.map(
+        ({ check }) => `${check.id} did not run: it reads deployments, and a manifest has no address.`,
       ),
+      ...open
+        .filter((one) => (isOld(one) ? !foreign.has(identityOf(one)) : !counts(one)))
+        .map((one) =>
+          isOld(one)
+            ? `${one.check} already reports: ${findingSummaryOf(known.get(identityOf(one))?.[0] ?? one)}.`
+            : `${one.check} would report, as ${one.severity}: ${findingSummaryOf(one)}.`,
+        ),
+    ],
   }
 }
 

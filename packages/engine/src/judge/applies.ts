@@ -1,4 +1,4 @@
-import type { Check, Snapshot, Target } from '@restate-preflight/core'
+import { type Check, facts, type Snapshot, type Target } from '@restate-preflight/core'
 import { outsideOf, type Outcome } from '@restate-preflight/core/host'
 import { satisfies, validRange } from 'semver'
 
@@ -6,9 +6,21 @@ import { satisfies, validRange } from 'semver'
 export const isVersionRange = (text: string): boolean => validRange(text) !== null
 
 /** The outcomes for targets that a check does not apply to; see `outsideOf`. */
-export const outsideFor =
-  (check: Check, snapshot: Snapshot) =>
-  (target: Target): Outcome | null =>
+export const outsideFor = (check: Check, snapshot: Snapshot): ((target: Target) => Outcome | null) => {
+  if (lacksEarlierRun(check, snapshot))
+    return () => ({ kind: 'skipped', reason: 'there is no earlier run to compare with' })
+  return (target) =>
     outsideOf(check, snapshot, target, (version, range) =>
       satisfies(version, range, { includePrerelease: true }),
     )
+}
+
+/** Whether a check cannot do without the past, and the run has none. Nothing has failed to be read, so the check is not unknown. */
+const lacksEarlierRun = ({ facts: declared, absence }: Check, snapshot: Snapshot): boolean =>
+  Object.entries(declared).some(
+    ([name, { id }]) =>
+      (id === facts.history.id || id === facts.earlierSnapshot.id) &&
+      snapshot.facts[id] === undefined &&
+      absence?.spared?.includes(name) !== true &&
+      absence?.handled?.includes(name) !== true,
+  )

@@ -15,7 +15,6 @@ const check = defineCheck({
 
 const snapshot = attachBanHistory(clusterBuilder().build(), {
   comparison: { history: 'history.db', runAt: null, error: null },
-  isRequired: false,
   earlier: clusterBuilder().build(),
 })
 

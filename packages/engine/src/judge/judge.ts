@@ -49,12 +49,10 @@ export const judgeSnapshot = (
   const judge = (planned: PlannedCheck, evaluate: typeof evaluateCheck): JudgedPlan => {
     const started = performance.now()
     const { check, options, onRead } = planned
-    const outside = outsideFor(check, snapshot)
     const results = judgeWithBans(planned, snapshot, (seen) =>
-      evaluate(check, { snapshot: seen, lifecycle, options, outside, onRead }),
+      evaluate(check, { snapshot: seen, lifecycle, options, outside: outsideFor(check, seen), onRead }),
     )
     const judgements = withDoubt(planned, results)
-    planned.onJudged?.(judgements)
     return { planned, judgements, durationMs: Math.round((performance.now() - started) * 10) / 10 }
   }
   // Each time limit costs a thread, so all checks share one. Only if it is exceeded, the checks run one by one to find the cause.

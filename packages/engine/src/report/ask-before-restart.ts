@@ -13,20 +13,29 @@ import {
   valueOf,
 } from '@restate-preflight/core'
 import { errorKind, lifecycleOf, toAction } from '@restate-preflight/core/host'
+import type { RestartAnswer } from './judge-restarts.ts'
 
 /** Without the metadata store, `can-i` cannot find what a run has missed, and would only delay the way back to a quorum. */
 export const canFindBans = (snapshot: Snapshot): boolean =>
   valueOf(snapshot, facts.nodesConfiguration) !== undefined &&
   lifecycleOf(snapshot).state !== 'metadata-unavailable'
 
-/** The step before a restart of these nodes, or of any node if none is named. None if no registered process would stop. */
+/** A node that starts loads the metadata, so the damage that an unread history would show also forbids its start. */
+export const isStartInDoubt = ({ doubts }: RestartAnswer): boolean =>
+  doubts.some(({ cause }) => cause === 'history')
+
+/** The step before a restart of these nodes, or of any node if none is named. None if that cannot do harm. */
 export const askBeforeRestart = (
   nodes: readonly string[] | undefined,
   snapshot: Snapshot,
+  restarts: RestartAnswer,
 ): readonly Action[] => {
-  const running = nodes?.filter((node) => isRegistered(node, snapshot) && !refusesConnections(node, snapshot))
-  if (running?.length === 0) return []
-  const only = running?.length === 1 ? running[0] : undefined
+  const risky = nodes?.filter(
+    (node) =>
+      isRegistered(node, snapshot) && (isStartInDoubt(restarts) || !refusesConnections(node, snapshot)),
+  )
+  if (risky?.length === 0) return []
+  const only = risky?.length === 1 ? risky[0] : undefined
   const text =
     only === undefined
       ? 'Before you restart a node, ask whether that is safe. For <NODE>, use its name:'

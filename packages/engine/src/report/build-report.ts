@@ -36,7 +36,8 @@ import { askBeforeRestart, canFindBans, listNodesToRestart } from './ask-before-
 import { evidenceFor, findEvidence } from './evidence.ts'
 import { explanations } from './explanations.ts'
 import { compareFindings, findingsOf } from './findings.ts'
-import { gateOf } from './gate.ts'
+import { concludeReport, type ReportDraft } from './conclude.ts'
+import { type BanSearch, summarizeRestarts } from './judge-restarts.ts'
 import { impactOf } from './impact.ts'
 import { applicableCount, judgedCount, type JudgedCheck } from '../judge/judged-check.ts'
 import { type Examinations, examine, scopeOf } from './scope/scope.ts'
@@ -59,12 +60,11 @@ import {
   type StatusReport,
 } from './report.ts'
 import { withClues } from './unusual/with-clues.ts'
-import { withGrades } from './plugin-grades.ts'
-import { insteadOfRestart, type RestartBan, withRestartWarning } from './restart-ban.ts'
+import { guardsAmong, insteadOfRestart, type RestartBan, withRestartWarning } from './restart-ban.ts'
 import { withPods } from './pods.ts'
 
 /** The input of a report. */
-export interface ReportInput {
+export interface ReportInput extends Pick<Report, 'history' | 'firstRecordedRun'> {
   readonly tool: Report['tool']
   readonly run: {
     readonly id: string
@@ -74,7 +74,6 @@ export interface ReportInput {
     readonly isFromFile?: boolean
     readonly abortedBy: AbortCause | null
   }
-  readonly policy: GatePolicy
   readonly snapshot: Snapshot
   /** The first snapshot of the run and its re-checks, which show the counters that rise. */
   readonly reads?: readonly Snapshot[]
@@ -82,12 +81,10 @@ export interface ReportInput {
   readonly checks: readonly JudgedCheck[]
   /** Accepted problems. Findings that they cover do not count. */
   readonly waivers?: WaiverSet | undefined
-  /** The current time in milliseconds since the epoch, for the age of the snapshot. Default: the snapshot is current. */
-  readonly nowMs?: number
   /** Whether to include the metadata store as seen by each node. Default false. */
   readonly withStore?: boolean
-  /** Whether the run has left out a check or a comparison that can forbid restarts. Default false. */
-  readonly mayMissBan?: boolean
+  /** Default: `checks` are all that can forbid restarts, and no history is needed. */
+  readonly search?: BanSearch
 }
 
 type Advise = (error: ErrorRecord) => ErrorRecord
@@ -99,29 +96,32 @@ const maxListed = 100
 export const buildStatus = (
   input: Pick<ReportInput, 'tool' | 'run' | 'snapshot' | 'lifecycle' | 'withStore'>,
 ): StatusReport => {
-  const { schemaVersion, tool, run, scope, cluster, errors } = buildReport({
-    ...input,
-    policy: { failOn: 'never', failOnUnknown: 'never' },
-    checks: [],
-  })
+  const { schemaVersion, tool, run, scope, cluster, errors } = draftReport({ ...input, checks: [] })
   return { schemaVersion, tool, run, scope, cluster, errors }
 }
 
-/**
- * Builds a report with findings, verdict, grade, coverage and the result of the gate. Pure. The order of the input does not matter.
- */
-export const buildReport = (input: ReportInput): Report => {
-  const { snapshot, lifecycle, policy, reads = [snapshot] } = input
+/** The report of a snapshot that is current. */
+export const buildReport = (input: ReportInput & { readonly policy: GatePolicy }): Report =>
+  concludeReport(draftReport(input), input.policy, {
+    nowMs: Date.parse(input.snapshot.endedAt),
+    abortedBy: input.run.abortedBy,
+  })
+
+/** Groups the findings, applies the waivers, and describes the cluster. Pure. The order of the input does not matter. */
+export const draftReport = (input: ReportInput): ReportDraft => {
+  const { snapshot, lifecycle, history, firstRecordedRun, reads = [snapshot] } = input
   const judged = input.checks.toSorted((a, b) => compareText(a.check.id, b.check.id))
   const pods = podsIn(snapshot)
   const waivers = holdingIn(input.waivers?.waivers ?? [], snapshot)
-  const { graded, ban } = findingsOf(judged, snapshot, waivers, {
+  const { search = { guards: guardsAmong(judged), notRun: [], historyError: null } } = input
+  const { graded, restarts } = findingsOf(judged, snapshot, waivers, {
     explain: (found) => withClues(found, { snapshot, reads, lifecycle }),
-    mayMissBan: input.mayMissBan,
+    search,
   })
-  const isBanOpen = ban?.mayPass ?? (input.mayMissBan === true && canFindBans(snapshot))
+  const { ban } = restarts
+  const isBanOpen = restarts.answer === 'unknown' && (ban !== null || canFindBans(snapshot))
   const restarted = isBanOpen ? listNodesToRestart(snapshot) : []
-  const firstSteps = new Map(restarted.map((node) => [node, askBeforeRestart([node], snapshot)]))
+  const firstSteps = new Map(restarted.map((node) => [node, askBeforeRestart([node], snapshot, restarts)]))
   const advise = adviceIn(snapshot, lifecycle, ban, firstSteps)
   const ofNodes = new Set(judged.flatMap(({ check }) => (check.per === 'node' ? check.id : [])))
   const findings = graded
@@ -133,19 +133,11 @@ export const buildReport = (input: ReportInput): Report => {
   const coverage = coverageOf(judged)
   const examined = examine(input)
   const adminUrl = valueOf(snapshot, facts.adminApi)?.address
-  const endedMs = Date.parse(snapshot.endedAt)
-  const nowMs = input.nowMs ?? endedMs
-  const seen = clusterReport(input, examined, advise, askBeforeRestart(restarted, snapshot))
+  const seen = clusterReport(input, examined, advise, askBeforeRestart(restarted, snapshot, restarts))
   const partitions = evidenceFor(judged, findEvidence(snapshot, lifecycle, seen.outages ?? []))
-  const { state } = lifecycle
-  const comparedWith = findBanHistory(snapshot)?.comparison
-  const isBanned = ban !== null && !ban.mayPass
-  const ageMs = nowMs - endedMs
-  const { verdict, gate } = gateOf(
-    { findings, checks, coverage, partitions, state, abortedBy, nowMs, ageMs, comparedWith, isBanned },
-    policy,
-  )
-  return withGrades({
+  const banHistory = findBanHistory(snapshot)
+  const comparedWith = banHistory?.isOnlyForAdvice === true ? undefined : banHistory?.comparison
+  return {
     schemaVersion: reportSchemaVersion,
     tool: input.tool,
     run: {
@@ -163,12 +155,13 @@ export const buildReport = (input: ReportInput): Report => {
     },
     scope: scopeOf(examined),
     evidence: partitions,
+    restarts: summarizeRestarts(restarts, search),
+    ...(history && { history }),
     ...(comparedWith && { comparedWith }),
+    ...(firstRecordedRun && { firstRecordedRun }),
     cluster: withRestartWarning(seen, ban, examined),
-    verdict,
     grade: { ...gradeMarkOf(graded), wouldBe: null },
     coverage,
-    gate,
     waivers:
       input.waivers === undefined
         ? null
@@ -180,7 +173,7 @@ export const buildReport = (input: ReportInput): Report => {
     checks,
     findings,
     errors: errorsOf(snapshot, judged).map(advise),
-  })
+  }
 }
 
 interface ErrorWording {

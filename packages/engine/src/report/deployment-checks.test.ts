@@ -2,7 +2,16 @@ import { defineCheck, facts } from '@restate-preflight/core'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { alive, run, sourceOf } from '../../test/runs.ts'
-import { withDeploymentChecks } from './deployment-checks.ts'
+import type { PlannedCheck } from '../select/plan.ts'
+import { gateAgain } from './gate-again.ts'
+import type { Report } from './report.ts'
+
+const withDeploymentChecks = (report: Report, ofDeployment: readonly PlannedCheck[], nowMs: number) =>
+  gateAgain(
+    report,
+    { failOn: 'high', failOnUnknown: 'required' },
+    { nowMs, plan: { planned: [], left: [], ofDeployment } },
+  )
 
 it('a run has no grade if a check of the deployment makes it inconclusive', async () => {
   const check = defineCheck({

@@ -18,7 +18,8 @@ import {
   toAction,
 } from '@restate-preflight/core/host'
 import { isMetadataMember } from '@restate-preflight/core/model'
-import { askBeforeRestart, canFindBans } from './ask-before-restart.ts'
+import { askBeforeRestart, canFindBans, isStartInDoubt } from './ask-before-restart.ts'
+import type { RestartAnswer } from './judge-restarts.ts'
 import { insteadOfRestart, type RestartBan } from './restart-ban.ts'
 import { withSafeRestarts } from './safe-restarts.ts'
 
@@ -32,9 +33,12 @@ export interface UnfinishedFinding {
 export const finishSteps = (
   all: readonly UnfinishedFinding[],
   snapshot: Snapshot,
-  ban: RestartBan | null,
-  mayMissBan: boolean,
+  restarts: RestartAnswer,
 ): ReadonlyMap<Finding, readonly Action[]> => {
+  const { ban } = restarts
+  const asksFirst = restarts.doubts.length > 0 && canFindBans(snapshot)
+  const isRisky = (step: ServerStep): boolean =>
+    stopsNode(step) || (isStartInDoubt(restarts) && step.tasks?.includes('start') === true)
   const pods = podsIn(snapshot)
   const repairedBy = new Map<string, string>()
   const finished = new Map<Finding, readonly Action[]>()
@@ -46,11 +50,11 @@ export const finishSteps = (
       ban === null
         ? withSafeRestarts(cautious, snapshot, finding.targets)
         : untilFirstRisk(cautious, ban, snapshot)
-    const firstStop = mayMissBan && canFindBans(snapshot) ? safe.find(stopsNode) : undefined
+    const firstRisk = asksFirst ? safe.find(isRisky) : undefined
     const kept: ServerStep[] = []
     for (const step of safe) {
-      if (step === firstStop)
-        kept.push(...askBeforeRestart(step.nodes ?? listNodesOf(finding), snapshot).map(plainStep))
+      if (step === firstRisk)
+        kept.push(...askBeforeRestart(step.nodes ?? listNodesOf(finding), snapshot, restarts).map(plainStep))
       // The repair of a cause changes what its consequences need.
       const other = step.writes && (checkOf.get(finding.causedBy) ?? repairedBy.get(step.writes))
       if (other !== undefined) {

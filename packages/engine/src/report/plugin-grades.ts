@@ -11,7 +11,7 @@ import {
 import { isIncomplete } from './gate.ts'
 import { currentMark, gradeOf, letterOf } from './grade.ts'
 import type { CheckCounts, CheckResult, PluginReport } from './plugin-report.ts'
-import { historyFailureTexts } from './policy-rules.ts'
+import { historyFailureTexts } from './history-rule.ts'
 import type { CheckReport, Report } from './report.ts'
 
 /** Grades the plugins and the run, also after a change of the checks or the gate. A run gets no A if none of its plugins has a grade, or if it lacks its comparisons. */

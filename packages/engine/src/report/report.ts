@@ -72,15 +72,10 @@ export interface Report {
   readonly evidence?: PartitionEvidence | undefined
   /** Missing without custom plugins. */
   readonly customChecks?: CustomChecksReport
-  /** Missing unless checks with `required: true` in the configuration were skipped, because the run does not reach what they read. */
-  readonly skippedRequired?: {
-    /** Their IDs. */
-    readonly checks: readonly string[]
-    /** Lines of YAML with which this would stop the gate. Empty if it already does. */
-    readonly configuration: readonly string[]
-  }
-  /** IDs of the other checks that the configuration requires, and that have no result. Checks that were left out on purpose are not listed. Missing if there are none. */
+  /** IDs of the checks that the configuration requires, and that could not read all that they need. Missing if there are none. */
   readonly requiredWithoutResult?: readonly string[]
+  /** Whether anything forbids restarts. Missing in reports of earlier versions. */
+  readonly restarts?: RestartsReport
   /** Missing unless the run should have used the history, and could not. */
   readonly history?: HistoryFailure
   /** The history in which `maintenance` has looked for a reason against restarts. Missing without a history, and in recorded runs. */
@@ -108,12 +103,24 @@ export interface Report {
   readonly errors: readonly ErrorRecord[]
 }
 
-/** Which custom checks ran and count. */
-export interface CustomChecksReport extends CustomNotes {
+/** Whether anything forbids restarts. Only `can-i` also shows whether the cluster can spare a node. */
+export interface RestartsReport {
+  /** `unknown` if the run may have missed a ban. */
+  readonly answer: 'ban' | 'unknown' | 'none'
+  /** IDs of the checks whose ban is not waived. */
+  readonly forbiddenBy: readonly string[]
+  /** IDs of the checks that could forbid restarts, but have no result. */
+  readonly withoutResult: readonly string[]
+  /** IDs of all checks that have looked for a ban. */
+  readonly searched: readonly string[]
+}
+
+/** How many custom checks ran. */
+export interface CustomChecksReport {
   /** The number of custom checks that have a result. */
   readonly ran: number
-  /** The notes without the checks that are only meant to warn, were left out on purpose, or are in `skippedRequired`. Missing if there are no such checks. */
-  readonly brief?: CustomNotes
+  /** The same in a sentence. */
+  readonly notes: readonly string[]
   /** Missing unless custom checks about services stop `pre-deploy`, and with it the release that would fix their findings. */
   readonly blockedFix?: {
     /** Their IDs. */
@@ -121,14 +128,6 @@ export interface CustomChecksReport extends CustomNotes {
     /** How to let that release through, in a sentence. */
     readonly advice: string
   }
-}
-
-/** What a reader should know about custom checks. */
-export interface CustomNotes {
-  /** In sentences: how many ran, which did not run or do not count, and how to change that. */
-  readonly notes: readonly string[]
-  /** Lines of YAML with which the checks in the notes would stop the gate. Missing if there is nothing to change. */
-  readonly configuration?: readonly string[]
 }
 
 /** Why a run could not use the history. */

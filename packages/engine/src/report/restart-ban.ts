@@ -5,12 +5,16 @@ import type { JudgedCheck } from '../judge/judged-check.ts'
 import type { ClusterReport } from './report.ts'
 import type { Examinations } from './scope/scope.ts'
 
-/** Why no node may stop. Reports, `status`, `wait`, `can-i`, `plan` and the guard all use it. */
+/** Why no node may stop. */
 export interface RestartBan {
   /** The finding to solve first. */
   readonly finding: Finding
   /** The IDs of all checks that forbid restarts for a reason of their own. */
   readonly checks: readonly string[]
+  /** Those of them with such a finding that is not waived. The waiver of a cause does not accept the ban that follows from it. */
+  readonly unwaived: readonly string[]
+  /** Set if the report does not have the finding, because only the history shows it. */
+  readonly isHidden?: true
   /** The metadata keys that are damaged, as far as the findings name them. */
   readonly keys: readonly string[]
   /** Whether it may be a cache that lags for seconds after a write, which a single read cannot tell from damage. */
@@ -28,14 +32,16 @@ export const findRestartBan = (
   judged: readonly JudgedCheck[],
 ): RestartBan | null => {
   const dangers = findings.filter(({ keepNodesRunning }) => keepNodesRunning)
-  const causes = dangers.filter(({ causedBy }) => causedBy === null)
-  const finding = causes[0] ?? dangers[0]
+  const ids = new Set<string | null>(dangers.map(({ id }) => id))
+  const roots = dangers.filter(({ causedBy }) => !ids.has(causedBy))
+  const finding = roots.find(({ causedBy }) => causedBy === null) ?? roots[0]
   if (finding === undefined) return null
   const targets = dangers.flatMap((danger) => danger.targets)
   const transitional = new Set(judged.filter(({ check }) => check.transitional).map(({ check }) => check.id))
   return {
     finding,
-    checks: [...new Set([finding, ...causes].map(({ check }) => check))],
+    checks: [...new Set([finding, ...roots].map(({ check }) => check))],
+    unwaived: [...new Set(roots.filter(({ waiver }) => waiver === null).map(({ check }) => check))],
     keys: targets.filter(({ kind }) => kind === 'metadata-key').map(({ id }) => id),
     mayPass: dangers.every(
       ({ check, confirmation }) => confirmation === 'unconfirmed' && transitional.has(check),
@@ -44,9 +50,17 @@ export const findRestartBan = (
 }
 
 /** What takes the place of steps that could stop or start a node. */
-export const insteadOfRestart = ({ finding }: RestartBan): Action => ({
-  text: `Keep all nodes running, and do not start a stopped one. Solve the finding of ${finding.check} first, and then check again for the remaining steps.`,
-})
+export const insteadOfRestart = ({ finding, isHidden }: RestartBan): Action => {
+  const warning = 'Keep all nodes running, and do not start a stopped one.'
+  if (isHidden !== true)
+    return {
+      text: `${warning} Solve the finding of ${finding.check} first, and then check again for the remaining steps.`,
+    }
+  return toAction({
+    text: `${warning} The history shows damage that ${finding.check} finds. For the repair:`,
+    command: preflight('check', 'maintenance'),
+  })
+}
 
 /** The first lines and the next steps of a report under a ban. The usual steps of a state can include a restart. */
 export const withRestartWarning = (

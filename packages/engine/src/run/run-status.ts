@@ -19,8 +19,11 @@ export const runStatus = async (input: RunInput): Promise<StatusReport> => {
   const failures = findings
     .filter((finding) => isCounted(finding) && fails(finding.severity, input.policy.failOn))
     .map(({ check, severity, summary, targets }) => ({ check, severity, summary, targets }))
+  const unreached = report.gate.reasons.flatMap(({ rule, checks }) =>
+    rule === 'required-results' ? checks : [],
+  )
   const unknownChecks = report.checks
-    .filter((check) => isAwaited(check, report) && !onlyNeedsTime(check))
+    .filter((check) => unreached.includes(check.id) || (isAwaited(check, report) && !onlyNeedsTime(check)))
     .map(({ id }) => id)
   return {
     schemaVersion,

@@ -1,4 +1,4 @@
-import type { FactDefinition, Snapshot } from '@restate-preflight/core'
+import type { ErrorRecord, FactDefinition, Snapshot } from '@restate-preflight/core'
 import type { ConfirmMode, Recording } from '@restate-preflight/core/host'
 import type { Clock } from '../clock.ts'
 import type { Report } from '../report/report.ts'
@@ -17,6 +17,8 @@ export interface RunInput {
   /** Whether the counters of the nodes are compared with those of the previous run, which saves reading them twice. Default false. */
   readonly isFrequent?: boolean | undefined
   readonly policy: GatePolicy
+  /** Given in a recorded run: returns why the earlier runs could not be read, or null. */
+  readonly findHistoryError?: (() => ErrorRecord | null) | undefined
   /** Accepted problems. */
   readonly waivers?: WaiverSet | undefined
   readonly confirm: ConfirmMode

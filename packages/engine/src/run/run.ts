@@ -1,15 +1,17 @@
-import { neededFacts, trimsAtOnce } from '@restate-preflight/core/host'
-import { facts } from '@restate-preflight/core'
+import { lifecycleOf, neededFacts, trimsAtOnce } from '@restate-preflight/core/host'
+import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { systemClock } from '../clock.ts'
 import { decideRun, type RunProgress } from './decide/decide-run.ts'
 import { type Decide, done } from '../drive/decide.ts'
 import { drive } from '../drive/drive.ts'
 import { againIfInDoubt } from '../judge/doubt.ts'
-import { withDeploymentChecks } from '../report/deployment-checks.ts'
+import { askAboutDeployment } from '../report/deployment-checks.ts'
 import { leftOutTexts, type PlannedCheck } from '../select/plan.ts'
-import { dropIdleGuards, listChecksToRun, mayMissBan } from './guards-of-run.ts'
+import { describeSearch, dropIdleGuards, listChecksToRun } from './ban-search.ts'
 import { notingPrevious, recordingOf, wholeRun } from './recording.ts'
-import { buildReport } from '../report/build-report.ts'
+import { draftReport } from '../report/build-report.ts'
+import { concludeReport } from '../report/conclude.ts'
+import { skipUncompared } from '../report/unread-history.ts'
 import { skipped } from '../judge/judged-check.ts'
 import type { RunInput, RunResult } from './run-types.ts'
 import { everyRunReads } from '../source.ts'
@@ -71,16 +73,17 @@ const decideReport = (input: RunInput): Decide<RunResult, RunProgress> => {
     const next = decide(timeline, now)
     if (next.kind === 'read') return { ...next, handOver: undefined }
     const { snapshot, lifecycle, first, rereads } = next.result
-    const checks = dropIdleGuards(next.result.checks)
+    const found = dropIdleGuards(next.result.checks)
+    const readError = input.findHistoryError?.() ?? null
+    const unread = readError && skipUncompared(found, readError, plan.planned, snapshot)
+    const checks = unread?.checks ?? found
     const left = plan.left.filter(({ check }) => !checks.some((one) => one.check === check))
     const abortedBy = now.isAborted ? (now.interruptedBy ?? 'deadline') : null
-    const report = buildReport({
+    const draft = draftReport({
       tool,
-      policy,
       lifecycle,
       waivers,
       withStore: input.withStore ?? needs.includes(facts.memberReads),
-      nowMs: now.nowMs,
       run: {
         id: input.runId,
         profile: input.profile,
@@ -94,14 +97,24 @@ const decideReport = (input: RunInput): Decide<RunResult, RunProgress> => {
       ),
       reads: [first, ...rereads],
       checks: [...checks, ...left.map(({ check, reason }) => skipped(check, leftOutTexts[reason]))],
-      mayMissBan: mayMissBan(input, checks),
+      search: describeSearch(input, next.result.checks, snapshot, readError),
+      ...(unread && { history: unread.history }),
+      ...(readError === null && isFirstRecordedRun(input, snapshot) && { firstRecordedRun: true }),
     })
+    const asked = askAboutDeployment(draft, ofDeployment, now.nowMs, snapshot)
     return done({
-      report: withDeploymentChecks(report, ofDeployment, now.nowMs, snapshot),
+      report: concludeReport(asked, policy, { plan, nowMs: now.nowMs, abortedBy }),
       recording: recordingOf(first, rereads, compared),
     })
   }
 }
+
+/** A cluster that does not answer may only not have been recognized in the history. */
+const isFirstRecordedRun = ({ plan, findHistoryError }: RunInput, snapshot: Snapshot): boolean =>
+  findHistoryError !== undefined &&
+  lifecycleOf(snapshot).state !== 'no-contact' &&
+  valueOf(snapshot, facts.earlierSnapshot) === undefined &&
+  plan.planned.some(({ check }) => check.phase === 'compared')
 
 const show = (progress: RunProgress | NotPassed, input: RunInput): void => {
   if (progress.kind === 'not-passed')

@@ -28,13 +28,17 @@ export interface HistoryComparison {
   readonly runAt: Instant | null
   /** Why nothing was compared; null if something was. */
   readonly error: ErrorRecord | null
+  /** Set if the history could not be read. Missing if it only lacks this cluster. */
+  readonly isUnreadable?: true
 }
 
 /** What a history has of a cluster. */
 export interface BanHistory {
   readonly comparison: HistoryComparison
-  /** Whether no node may stop if nothing was compared. */
-  readonly isRequired: boolean
+  /** `policy.requireHistory` for restarts. */
+  readonly requireHistory?: boolean | undefined
+  /** Set in a run whose result must not depend on the history. */
+  readonly isOnlyForAdvice?: boolean
   /** The snapshot of the last recorded run. */
   readonly earlier?: Snapshot | undefined
   /** Missing unless a check needs it. */
@@ -54,10 +58,22 @@ export const attachBanHistory = (snapshot: Snapshot, history: BanHistory): Carri
 /** Undefined if the command has no history. */
 export const findBanHistory = (snapshot: Carrier): BanHistory | undefined => snapshot[key]
 
+/** The error that leaves a restart in doubt; otherwise null. By default, a history that lacks the cluster is like no history. */
+export const findComparisonError = (
+  { error, isUnreadable }: HistoryComparison,
+  requireHistory: boolean | undefined,
+): ErrorRecord | null => ((requireHistory ?? isUnreadable === true) ? error : null)
+
+/** The same for the history of a snapshot. */
+export const findMissingComparison = (snapshot: Snapshot): ErrorRecord | null => {
+  const history = findBanHistory(snapshot)
+  return history === undefined ? null : findComparisonError(history.comparison, history.requireHistory)
+}
+
 /** The snapshot as a recorded run would see it; undefined if there is nothing to compare with. */
 export const compareForBans = derived((snapshot: Snapshot): Snapshot | undefined => {
-  const { earlier, recorded } = findBanHistory(snapshot) ?? {}
-  if (earlier === undefined) return undefined
+  const { earlier, recorded, isOnlyForAdvice } = findBanHistory(snapshot) ?? {}
+  if (earlier === undefined || isOnlyForAdvice === true) return undefined
   const compared = withEarlierSnapshot(snapshot, earlier)
   if (recorded === undefined) return compared
   return withFacts(compared, ofCluster(facts.history, collectedAt(recorded, snapshot.endedAt)))

@@ -16,13 +16,13 @@ import {
   compareSeverity,
   type EvaluationInput,
   isAboutStep,
-  type Judgement,
+  isCustomCheck,
   neededFacts,
   onlyForSteps,
   pluginOf,
   refuseDuplicateChecks,
 } from '@restate-preflight/core/host'
-import { findBanHistory } from './ban-history.ts'
+import { compareForBans } from './ban-history.ts'
 import { matchesPattern } from './matches-pattern.ts'
 
 /** The settings of a check in the configuration. */
@@ -72,10 +72,6 @@ export interface PlannedCheck {
   readonly options: { readonly [name: string]: unknown }
   /** Whether a waiver of the run may cover a finding. Default: none does. */
   readonly mayBeWaived?: (draft: FindingDraft) => boolean
-  /** Called after each evaluation of the check. */
-  readonly onJudged?: (judgements: readonly Judgement[]) => void
-  /** Called instead if `can-i register` leaves the check out, with the reason. */
-  readonly onLeftOut?: (reason: string) => void
   /** Returns an error if a pass of the check cannot be trusted at the moment. */
   readonly doubt?: () => ErrorRecord | null
   /** Called for each fact that the check asks for. */
@@ -91,6 +87,8 @@ export interface Plan {
   readonly unplannedGuards?: readonly PlannedCheck[]
   /** The checks with `facts.step` that are asked about a deployment at the end of the run. Default: none. */
   readonly ofDeployment?: readonly PlannedCheck[]
+  /** The IDs of the planned checks that the configuration requires. They need a result, also if the run does not reach what they read. Default: none. */
+  readonly required?: readonly string[]
 }
 
 /** A check that the selection or the configuration excludes. */
@@ -136,13 +134,16 @@ export const planChecks = (plugins: readonly Plugin[], selection: Selection): Pl
       planned.push({ ...plannedCheck(check, setting), required: false, advisory: true })
     else planned.push(plannedCheck(check, setting))
   }
-  return { planned, left, explaining, unplannedGuards }
+  const required = planned
+    .filter((one) => one.required && selection.settings[one.check.id]?.required === true)
+    .map(({ check }) => check.id)
+  return { planned, left, explaining, unplannedGuards, required }
 }
 
 /** Checks that compare snapshots run only if there is an earlier snapshot. */
 export const checksFor = (planned: readonly PlannedCheck[], snapshot: Snapshot): readonly PlannedCheck[] => {
   if (valueOf(snapshot, facts.earlierSnapshot) !== undefined) return planned
-  const comparesForBans = findBanHistory(snapshot)?.earlier !== undefined
+  const comparesForBans = compareForBans(snapshot) !== undefined
   return planned.flatMap((one) => {
     if (one.check.phase !== 'compared') return one
     return comparesForBans && canForbidRestarts(one.check) ? planOnlyForBans(one) : []
@@ -153,21 +154,33 @@ export const checksFor = (planned: readonly PlannedCheck[], snapshot: Snapshot):
 export const canForbidRestarts = ({ messages }: Check): boolean =>
   Object.values<Message>(messages).some(({ keepNodesRunning }) => keepNodesRunning)
 
-/** Such a check would not run otherwise, so nothing but a ban may change the result. */
-const planOnlyForBans = (planned: PlannedCheck): PlannedCheck => ({
-  ...planned,
-  required: false,
-  isOnlyForBans: true,
-})
+/** All guards that are neither skipped nor disabled. */
+export const listGuards = ({ planned, unplannedGuards = [] }: Plan): readonly PlannedCheck[] => [
+  ...planned.filter(({ check }) => canForbidRestarts(check)),
+  ...unplannedGuards,
+]
+
+/**
+ * A guard of which only the bans are kept. A built-in one may be without a result if it needs expensive facts or an earlier run, because
+ * most saved snapshots lack these.
+ */
+export const planOnlyForBans = (planned: PlannedCheck): PlannedCheck => {
+  const { check } = planned
+  const isOptional = !isCustomCheck(check.id) && (check.phase === 'compared' || readsCostlyFacts(check))
+  return { ...planned, required: planned.required && !isOptional, isOnlyForBans: true }
+}
+
+const readsCostlyFacts = (check: Check): boolean => neededFacts([check]).some(({ costly }) => costly === true)
 
 /** Checks that run only on request are not mentioned in other runs. */
 const waitsForRequest = (
   check: Check,
-  { costly, onRequest, select, read = [], affordable = [] }: Selection,
+  { costly, onRequest, select, settings, read = [], affordable = [] }: Selection,
 ): boolean =>
   ((check.onRequest === true && onRequest !== true) ||
     (costly !== true &&
       !affordable.includes(check.id) &&
+      settings[check.id]?.required !== true &&
       neededFacts([check]).some((fact) => fact.costly === true && !read.includes(fact)))) &&
   !select.some((selector) => !isWholePlugin(selector) && matchesSelector(selector, check))
 

@@ -5,7 +5,7 @@ import { addAlert, alertStateRows } from '../store/alerts.ts'
 import { recordedClusters, saveCluster } from '../store/clusters.ts'
 import type { Access, StoreContext } from '../store/database.ts'
 import type { RecordedCluster } from '../store/history.ts'
-import { latestOf, saveLatest } from '../store/latest.ts'
+import { listLatest, replaceLatest } from '../store/latest.ts'
 import { followRun, periodsOf, savePeriods } from '../store/periods.ts'
 import { insertRun, runsAfter } from '../store/runs.ts'
 
@@ -71,25 +71,23 @@ const readCluster = async (session: StoreContext, id: number) => {
     identity: await db.selectFrom('cluster').selectAll().where('id', '=', id).executeTakeFirstOrThrow(),
     periods: await periodsOf(db, id, { from: Number.MIN_SAFE_INTEGER }, Number.MAX_SAFE_INTEGER),
     hours: await db.selectFrom('hour').selectAll().where('cluster', '=', id).execute(),
-    snapshot: await latestOf(session, id),
+    snapshots: await listLatest(session, id),
   }
 }
 
 /**
- * Saves the periods, the hours and the last snapshot. Periods outlast reports, so they are copied for the time before the target has any.
+ * Saves the periods, the hours and the last snapshots. Periods outlast reports, so they are copied for the time before the target has any.
  * Returns that time: later runs have to be followed like new ones.
  */
 const saveSummaries = async (
-  { db }: StoreContext,
+  session: StoreContext,
   cluster: number,
-  { periods, hours, snapshot }: Awaited<ReturnType<typeof readCluster>>,
+  { periods, hours, snapshots }: Awaited<ReturnType<typeof readCluster>>,
 ): Promise<number> => {
+  const { db } = session
   const own = await db
     .selectFrom('period')
-    .select(({ fn }) => [
-      fn.min<number | null>('since').as('first'),
-      fn.max<number | null>('until').as('last'),
-    ])
+    .select(({ fn }) => fn.min<number | null>('since').as('first'))
     .where('cluster', '=', cluster)
     .executeTakeFirstOrThrow()
   const first = own.first ?? Infinity
@@ -105,8 +103,13 @@ const saveSummaries = async (
       .values({ ...hour, cluster })
       .onConflict((conflict) => conflict.doNothing())
       .execute()
-  const at = Date.parse(snapshot?.endedAt ?? '')
-  if (snapshot !== null && at > (own.last ?? -Infinity)) await saveLatest(db, cluster, at, snapshot)
+  const kept = await listLatest(session, cluster)
+  for (const { fingerprint, snapshot } of snapshots) {
+    const isNewer = kept.every(
+      (one) => one.fingerprint !== fingerprint || one.snapshot.endedAt < snapshot.endedAt,
+    )
+    if (isNewer) await replaceLatest(db, { cluster, fingerprint }, Date.parse(snapshot.endedAt), snapshot)
+  }
   return first
 }
 

@@ -75,13 +75,13 @@ const historyIn = (access: Access, { now = Date.now }: HistoryOptions): History 
         page = await read((session) => runsAfter(session, id, last))
       }
     },
-    latest: (id, onDamage) =>
+    latest: (cluster, { fingerprint = null, onDamage } = {}) =>
       read((session) => {
         const damaged = (what: string): void => {
           session.damaged(what)
           onDamage?.(damageOf(access.name, what))
         }
-        return latestOf({ ...session, damaged }, id)
+        return latestOf({ ...session, damaged }, { cluster, fingerprint })
       }),
     periods: (id, query) => listOf(id, (db, { lastRunAt }) => periodsOf(db, id, query, lastRunAt)),
     numbers,
@@ -100,11 +100,12 @@ const record = async (
   const { db } = session
   const at = Date.parse(given.run.endedAt)
   const cluster = await saveCluster(session, identityOf(given), addressesIn(given))
+  const place = { cluster, fingerprint: given.cluster.fingerprint }
   // A damaged snapshot is about to be replaced.
   const quiet = { ...session, damaged: () => undefined }
   const metadata =
     recording && !given.run.aborted
-      ? followMetadata(await latestOf(quiet, cluster), firstSnapshot(recording), at)
+      ? followMetadata(await latestOf(quiet, place), firstSnapshot(recording), at)
       : null
   const report = metadata ? await withMetadataChanges(db, cluster, given, metadata.periods) : given
   const run = {
@@ -128,7 +129,7 @@ const record = async (
     const save = watched === undefined ? saveLatest : replaceLatest
     if (metadata !== null) {
       await savePeriods(db, cluster, metadata.periods)
-      await save(db, cluster, run.at, metadata.next)
+      await save(db, place, run.at, metadata.next)
     }
   }
   const recorded = await withHistory(db, cluster, report)

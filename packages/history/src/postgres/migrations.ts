@@ -87,4 +87,10 @@ export const migrations: readonly string[] = [
     primary key (receiver, alert)
   );
   `,
+  // Clusters can take turns under one name or address, and each keeps its last snapshot.
+  `
+  alter table latest add column fingerprint text not null default '';
+  update latest set fingerprint = coalesce(cluster.fingerprint, '') from cluster where cluster.id = latest.cluster;
+  alter table latest drop constraint latest_pkey, add primary key (cluster, fingerprint);
+  `,
 ]

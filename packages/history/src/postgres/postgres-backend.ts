@@ -20,7 +20,7 @@ export const postgresBackend = (url: string, { readOnly, signal }: OpenOptions):
       try {
         const version = await versionOf(db, name)
         if (version === 0 && readOnly === true) throw noHistoryAt(name)
-        // The tables that readers use are the same in all versions.
+        // The queries of readers work with all versions.
         if (version < migrations.length && readOnly !== true)
           await db.transaction().execute((inner) => migrate(inner, name))
         return db

@@ -92,4 +92,18 @@ export const migrations: readonly string[] = [
     primary key (receiver, alert)
   ) strict, without rowid;
   `,
+  // Clusters can take turns under one name or address, and each keeps its last snapshot.
+  `
+  create table latest_of_each (
+    cluster integer not null references cluster (id) on delete cascade,
+    fingerprint text not null,
+    at integer not null,
+    recording blob not null,
+    primary key (cluster, fingerprint)
+  ) strict;
+  insert into latest_of_each select latest.cluster, coalesce(fingerprint, ''), at, recording
+    from latest join cluster on cluster.id = latest.cluster;
+  drop table latest;
+  alter table latest_of_each rename to latest;
+  `,
 ]

@@ -7,15 +7,28 @@ import type { RecordedCluster } from './history.ts'
 
 /** The ID of the cluster that runs with this identity belong to. */
 export const clusterIdOf = async (db: Queries, identity: Identity): Promise<number | undefined> => {
-  const candidates = await db
+  const clusters = db
     .selectFrom('cluster')
     .select(['id', 'name', 'fingerprint', 'address', 'label'])
+    .orderBy('id', 'desc')
+  const candidates = await clusters
     .where((where) =>
       where.or((['name', 'fingerprint', 'address'] as const).map((key) => where(key, '=', identity[key]))),
     )
-    .orderBy('id', 'desc')
     .execute()
-  return matchOf(candidates, identity)?.id
+  const { fingerprint } = identity
+  const match = matchOf(candidates, identity)
+  if (fingerprint === null || match?.fingerprint === fingerprint) return match?.id
+  // Another cluster has answered in its place since.
+  const former = await clusters
+    .where('id', 'in', ({ selectFrom }) =>
+      selectFrom('period')
+        .select('cluster')
+        .where('kind', '=', 'fingerprint')
+        .where('value', '=', fingerprint),
+    )
+    .execute()
+  return matchOf([...former.map((one) => ({ ...one, fingerprint })), ...candidates], identity)?.id
 }
 
 /** Creates or updates a cluster, and returns its ID. Until the transaction ends, no other one records a run of it. */

@@ -56,7 +56,8 @@ export interface Tables {
     until: number
     ended: number | null
   }
-  latest: { cluster: number; at: number; recording: Uint8Array }
+  /** The fingerprint is empty if no run has read one. A reader of version 1 in PostgreSQL finds no such column. */
+  latest: { cluster: number; fingerprint: string | undefined; at: number; recording: Uint8Array }
   hour: { cluster: number; hour: number; at: number; numbers: string; fingerprint: string | null }
   watched_run: { cluster: string; schedule: string; run: string; at: number }
   alert_state: { cluster: string; state: string }

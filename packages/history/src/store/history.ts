@@ -36,8 +36,8 @@ export interface History extends AsyncDisposable {
   report(run: string): Promise<Report | null>
   /** All runs with their numbers and reports, the earliest first. Reads them in small pages. */
   export(cluster: number): AsyncIterable<ExportedRun>
-  /** The snapshot of the last run; null if there is none, or it is damaged. */
-  latest(cluster: number, onDamage?: (error: PreflightError) => void): Promise<Snapshot | null>
+  /** The snapshot of the last run with this fingerprint, or else of the last run; null if there is none, or it is damaged. */
+  latest(cluster: number, query?: LatestQuery): Promise<Snapshot | null>
   /** Periods that ended after `from`, the earliest first. */
   periods(cluster: number, query: PeriodsQuery): Promise<readonly Period[]>
   /** The numbers of some metrics in each run, the oldest first. */
@@ -104,6 +104,11 @@ export interface RecordedNumbers {
 export interface Sample {
   readonly at: number
   readonly value: number
+}
+
+export interface LatestQuery {
+  readonly fingerprint?: string | null
+  readonly onDamage?: (error: PreflightError) => void
 }
 
 export interface RunsQuery {

@@ -1,46 +1,118 @@
+/**
+ * The snapshots that the next runs are compared with: one for each fingerprint that has answered under the name or address of a cluster.
+ * @packageDocumentation
+ */
+
 import type { Snapshot } from '@restate-preflight/core'
 import { supersedes } from '../rules/clock.ts'
 import { packQuickly, parsed, unpack } from '../rules/pack.ts'
+import { forgetReplacement } from '../rules/returned-cluster.ts'
 import type { Queries, StoreContext } from './database.ts'
 
-/** Keeps the snapshot that the next run is compared with, unless a later run has left one. */
-export const saveLatest = async (
-  db: Queries,
-  cluster: number,
-  at: number,
-  snapshot: Snapshot,
-): Promise<void> => {
-  const stored = await db.selectFrom('latest').select('at').where('cluster', '=', cluster).executeTakeFirst()
-  if (supersedes(at, stored?.at)) await replaceLatest(db, cluster, at, snapshot)
+/** A pipeline can create a new cluster at the same address for each job. */
+const maxFingerprints = 10
+
+/** Where a snapshot belongs. Without a fingerprint, it is that of the last run that has read one. */
+export interface Place {
+  readonly cluster: number
+  readonly fingerprint: string | null
 }
 
-/** Keeps the snapshot that the next run is compared with, whatever its time is. */
-export const replaceLatest = async (
+/** Keeps the snapshot, unless a later run has left one. */
+export const saveLatest = async (
   db: Queries,
-  cluster: number,
+  place: Place,
   at: number,
   snapshot: Snapshot,
 ): Promise<void> => {
+  const stored = await db
+    .selectFrom('latest')
+    .select('at')
+    .where('cluster', '=', place.cluster)
+    .where('fingerprint', '=', await resolveFingerprint(db, place))
+    .executeTakeFirst()
+  if (supersedes(at, stored?.at)) await replaceLatest(db, place, at, snapshot)
+}
+
+/** Keeps the snapshot, whatever its time is. */
+export const replaceLatest = async (
+  db: Queries,
+  place: Place,
+  at: number,
+  snapshot: Snapshot,
+): Promise<void> => {
+  const { cluster } = place
+  const fingerprint = await resolveFingerprint(db, place)
   await db
     .insertInto('latest')
-    .values({ cluster, at, recording: packQuickly(JSON.stringify(snapshot)) })
+    .values({ cluster, fingerprint, at, recording: packQuickly(JSON.stringify(snapshot)) })
     .onConflict((conflict) =>
       conflict
-        .column('cluster')
+        .columns(['cluster', 'fingerprint'])
         .doUpdateSet(({ ref }) => ({ at: ref('excluded.at'), recording: ref('excluded.recording') })),
     )
     .execute()
+  const others = db
+    .selectFrom('latest')
+    .select('fingerprint')
+    .where('cluster', '=', cluster)
+    .where('fingerprint', 'not in', ['', fingerprint])
+    .orderBy('at', 'desc')
+    .limit(maxFingerprints - 1)
+  await db
+    .deleteFrom('latest')
+    .where('cluster', '=', cluster)
+    .where('fingerprint', '!=', fingerprint)
+    .where('fingerprint', 'not in', others)
+    .execute()
 }
 
-/** The snapshot of the last run; null if there is none, or it is damaged. */
-export const latestOf = async ({ db, damaged }: StoreContext, cluster: number): Promise<Snapshot | null> => {
-  const stored = await db
+/** The last snapshot with this fingerprint, or else that of the last run; null if there is none, or it is damaged. */
+export const latestOf = async (session: StoreContext, place: Place): Promise<Snapshot | null> => {
+  const rows = await listRows(session.db, place.cluster)
+  const own =
+    rows.find(({ fingerprint, current }) => fingerprint === (place.fingerprint ?? current)) ?? rows[0]
+  if (own === undefined) return null
+  const snapshot = unpackSnapshot(session, own.recording)
+  const seenSince = rows.filter(({ at }) => at > own.at).map(({ fingerprint }) => fingerprint)
+  return snapshot && forgetReplacement(snapshot, seenSince)
+}
+
+/** All snapshots of a cluster that are not damaged. */
+export const listLatest = async (
+  session: StoreContext,
+  cluster: number,
+): Promise<readonly { readonly fingerprint: string; readonly snapshot: Snapshot }[]> =>
+  (await listRows(session.db, cluster)).flatMap(({ fingerprint, recording }) => {
+    const snapshot = unpackSnapshot(session, recording)
+    return snapshot === null ? [] : { fingerprint, snapshot }
+  })
+
+/** The newest first. */
+const listRows = async (db: Queries, cluster: number) => {
+  const rows = await db
     .selectFrom('latest')
-    .select('recording')
-    .where('cluster', '=', cluster)
-    .executeTakeFirst()
-  if (stored === undefined) return null
-  const snapshot = parsed<Snapshot>(unpack(stored.recording))
+    .innerJoin('cluster', 'cluster.id', 'latest.cluster')
+    .selectAll('latest')
+    .select('cluster.fingerprint as current')
+    .where('latest.cluster', '=', cluster)
+    .orderBy('at', 'desc')
+    .execute()
+  return rows.map((row) => ({ ...row, fingerprint: row.fingerprint ?? row.current ?? '' }))
+}
+
+const unpackSnapshot = ({ damaged }: StoreContext, recording: Uint8Array): Snapshot | null => {
+  const snapshot = parsed<Snapshot>(unpack(recording))
   if (snapshot === null) damaged('the snapshot of the last run')
   return snapshot
+}
+
+const resolveFingerprint = async (db: Queries, { cluster, fingerprint }: Place): Promise<string> => {
+  if (fingerprint !== null) return fingerprint
+  const row = await db
+    .selectFrom('cluster')
+    .select('fingerprint')
+    .where('id', '=', cluster)
+    .executeTakeFirst()
+  return row?.fingerprint ?? ''
 }

@@ -1,4 +1,4 @@
-import { facts } from '@restate-preflight/core'
+import { facts, valueOf } from '@restate-preflight/core'
 import type { Report } from '@restate-preflight/engine'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
@@ -42,6 +42,27 @@ export const describeRuns = ({ newLocation }: TestBackend) =>
       const { previous, ...own } = (await history.latest(shop)) ?? {}
       expect(own).toEqual(second.recording)
       expect(previous?.['node.advertised']).toEqual({ N3: first.recording.facts['node.advertised']?.['N3'] })
+    })
+
+    it('keeps the last snapshot of each cluster that answers under one name, up to ten', async () => {
+      await using history = await open()
+      const record = async (minutes: number, clusterFingerprint: string) => {
+        const cluster = clusterBuilder().change(facts.nodesConfiguration, (own) => ({
+          ...own,
+          clusterFingerprint,
+        }))
+        await history.record(await runAt(minutes, { cluster }))
+      }
+      const readFingerprint = async (fingerprint: string | null) => {
+        const snapshot = await history.latest(await shopIn(history), { fingerprint })
+        return snapshot && valueOf(snapshot, facts.nodesConfiguration)?.clusterFingerprint
+      }
+      for (let index = 1; index <= 11; index++) await record(index, String(index))
+      const found = []
+      for (const fingerprint of ['2', '11', '1', null]) found.push(await readFingerprint(fingerprint))
+      expect(found).toEqual(['2', '11', '11', '11'])
+      const former = await history.find({ name: null, address: null, fingerprint: '2' })
+      expect(former?.id).toBe(await shopIn(history))
     })
 
     it('finds the pauses between runs, also one that began before the shown time', async () => {

@@ -1,5 +1,6 @@
 import { type Answer, type ErrorRecord, list } from '@restate-preflight/core'
 import { actionText } from '@restate-preflight/core/host'
+import { describeComparison } from '@restate-preflight/engine'
 import type { CanIReport } from '@restate-preflight/maintenance'
 import { annotations, type GuardSettings } from './guard.ts'
 import type { GuardQuestion } from './question.ts'
@@ -47,7 +48,15 @@ export const denied = (answer: Refusal, because: string, ...more: readonly strin
 
 /** The denial for an answer of `can-i`. */
 export const deniedBy = (
-  { answer, rule, because, waitFor, notes, nextSteps }: CanIReport & { readonly answer: Refusal },
+  {
+    answer,
+    rule,
+    because,
+    waitFor,
+    notes,
+    nextSteps,
+    comparedWith,
+  }: CanIReport & { readonly answer: Refusal },
   { step, nodes, alreadyDown }: GuardQuestion,
   { namespace }: GuardSettings,
 ): RuleResult => {
@@ -57,6 +66,8 @@ export const deniedBy = (
   }
   // The last step names `--accept`, for which the guard has an annotation.
   if (rule === 'custom-check') return denied(answer, because, ...nextSteps.slice(0, -1).map(actionText))
+  if (rule === 'check-without-result' && comparedWith?.error)
+    return denied(answer, because, describeComparison(comparedWith))
   const lacksOthers = rule === 'component-stops'
   // `can-i` cannot know that these nodes are about to come back.
   if (lacksOthers && alreadyDown.length > 0)

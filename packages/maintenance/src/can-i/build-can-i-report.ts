@@ -5,7 +5,7 @@ import { exitCodeByAnswer, findBanHistory } from '@restate-preflight/engine/part
 import type { Asked } from './ask.ts'
 import type { CanIReport } from '../question/can-i-report.ts'
 import { largestWithinReach } from './reach.ts'
-import type { NodeSituation } from '../question/situation.ts'
+import { findOpenDoubt, type NodeSituation } from '../question/situation.ts'
 import { isInOutage } from './steadiness.ts'
 
 export interface CanIOptions {
@@ -49,7 +49,7 @@ export const buildCanIReport = (asked: Asked, { tool, abortedBy }: CanIOptions):
 
 /** Null if it is not known which nodes can stop. */
 const largestIn = (situation: NodeSituation): CanIReport['largest'] => {
-  if (situation.doubt !== null || 'unread' in situation) return null
+  if ('unread' in situation || findOpenDoubt(situation) !== null) return null
   const mustAllRun =
     situation.danger !== null || situation.lifecycle.state === 'metadata-unavailable' || isInOutage(situation)
   return mustAllRun ? { sets: [[]], count: 1, exact: true } : largestWithinReach(situation.parts)

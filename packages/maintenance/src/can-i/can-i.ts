@@ -63,7 +63,7 @@ export const canI = async (input: CanIInput): Promise<CanIResult> => {
 /** The largest sets that can stop depend on the disks, whatever the answer is. */
 const isRefusedAtOnce = (snapshot: Snapshot, input: CanIInput): boolean => {
   if (input.withLargest === true || 'problem' in nodesNamed(snapshot, input.nodes)) return false
-  const reading = { snapshot, lifecycle: lifecycleOf(snapshot), danger: null, doubt: null }
+  const reading = { snapshot, lifecycle: lifecycleOf(snapshot), danger: null, doubt: null, uncompared: null }
   const question = questionIn(snapshot, input)
   const startedMs = Date.parse(snapshot.takenAt)
   return isRefusedWhateverDisks(

@@ -122,6 +122,12 @@ const metadataUnread = (situation: NodeSituation): Judged | null =>
       }
     : null
 
+/** A node that is down can do no harm until it starts, and then only with the damage that the history would show. */
+const judgeDoubts = ({ doubt, uncompared, areDown, question: { step } }: Modelled): Judged | null => {
+  if (!areDown) return doubt ?? uncompared
+  return step === 'stop' || step === 'remove' ? null : uncompared
+}
+
 /** In the order in which they are tried. The rules that say yes come last, so a yes means that no rule objects. */
 export const rules: readonly NodeRule<NodeSituation>[] = [
   { name: 'node-may-not-start-again', judge: ({ danger }) => danger },
@@ -159,7 +165,7 @@ export const rules: readonly NodeRule<NodeSituation>[] = [
     { name: 'snapshots-missing', judge: removal.snapshotsMissing },
     { name: 'node-still-used', judge: removal.nodeStillUsed },
     { name: 'replicas-unread', judge: removal.replicasUnread },
-    { name: 'check-without-result', judge: ({ doubt, areDown }) => (areDown ? null : doubt) },
+    { name: 'check-without-result', judge: judgeDoubts },
     { name: 'largest-out-of-reach', judge: largestOutOfReach },
     { name: 'calls-hang', judge: judgeHangingCalls },
     { name: 'leaders-changing', judge: steadiness.leadersChanging },

@@ -7,7 +7,7 @@ import type { PlanReport } from './plan-report.ts'
 import { customCheckRefuses, judgeNodeStep } from '../can-i/custom-checks.ts'
 import type { Judged, Question } from '../question/question.ts'
 import { finishSteps } from '../can-i/rules.ts'
-import type { Modelled } from '../question/situation.ts'
+import { findOpenDoubt, type Modelled } from '../question/situation.ts'
 import { nodeWouldExit } from '../can-i/would-exit.ts'
 import { type PlannedNode, planQuestion, restartOrder } from './rolling-plan.ts'
 import { migrationTooLong } from '../upgrade/migration.ts'
@@ -71,6 +71,14 @@ const buildPlanReport = (asked: Asked, { tool, checks }: PlanInput): PlanReport 
     }
   const nodes = nodesLeft(snapshot, to)
   if (nodes.length === 0) return { ...base, stoppedBy: null, exitCode: exitCodes.passed }
+  const doubt = findOpenDoubt(situation)
+  if (doubt !== null)
+    return {
+      ...base,
+      stoppedBy: doubt.because,
+      nextSteps: finishSteps(doubt, situation),
+      exitCode: exitCodes.inconclusive,
+    }
   const notes = to === undefined ? [] : [...upgradeNotes(situation, to), ...changeNotes(situation, to)]
   return {
     ...base,

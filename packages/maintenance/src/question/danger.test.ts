@@ -244,7 +244,7 @@ describe('what is missing', () => {
     ['unknown', errorRecord('RP6004')],
     ['yes', null],
   ])('decides about a required history: %s', async (answer, error) => {
-    const history = { isRequired: true, comparison: { history: 'history.db', runAt: null, error } }
+    const history = { requireHistory: true, comparison: { history: 'history.db', runAt: null, error } }
     expect(await answerWith(attachBanHistory(clusterBuilder().build(), history))).toBe(answer)
   })
 })

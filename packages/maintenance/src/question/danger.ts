@@ -1,19 +1,21 @@
-import { type Check, type Lifecycle, preflight, type Snapshot, type Target } from '@restate-preflight/core'
-import { isSilent } from '@restate-preflight/core/helpers'
-import { actionsFor, cautionFor, lifecycleOf, neededFacts, toAction } from '@restate-preflight/core/host'
-import type { JudgedCheck, PlannedCheck } from '@restate-preflight/engine'
+import { type Lifecycle, preflight, type Snapshot } from '@restate-preflight/core'
+import { actionsFor, cautionFor, lifecycleOf, toAction } from '@restate-preflight/core/host'
+import type { PlannedCheck } from '@restate-preflight/engine'
 import {
   checksFor,
   confirming,
   done,
   type Done,
-  findBanHistory,
   findingsOf,
+  findMissingComparison,
   guardsAmong,
   judgeSnapshot,
   type Moment,
   type NextRead,
+  planOnlyForBans,
   type RecheckProgress,
+  type RestartBan,
+  type RestartDoubt,
   type Timeline,
 } from '@restate-preflight/engine/parts'
 import { type Judged, noDetails } from './question.ts'
@@ -26,6 +28,8 @@ export interface ClusterReading {
   readonly danger: Judged | null
   /** The answer instead of yes while a check has no result; otherwise null. */
   readonly doubt: Judged | null
+  /** The answer instead of yes while the history cannot be compared; otherwise null. */
+  readonly uncompared: Judged | null
 }
 
 /**
@@ -39,19 +43,23 @@ export const guarding = (
   now: Moment,
 ): Done<ClusterReading> | Omit<NextRead<never, RecheckProgress>, 'handOver'> => {
   const lifecycle = lifecycleOf(snapshot)
-  const guards = guardsAmong(checks).map((guard): PlannedCheck => ({ ...guard, isOnlyForBans: true }))
+  const guards = guardsAmong(checks).map(planOnlyForBans)
   const judged = judgeSnapshot(checksFor(guards, snapshot), snapshot, lifecycle)
   const policy = { mode: 'findings', failOn: 'low', showsOnlyWorst: true, mayBeExcused: () => false } as const
   const next = confirming({ ...policy, judged })(timeline, now)
   if (next.kind === 'read') return next
-  const danger = dangerIn(next.result.checks, snapshot)
-  const doubt = doubtIn(next.result.checks, { snapshot, lifecycle }) ?? requireHistory(snapshot)
-  return done({ snapshot, lifecycle, danger, doubt })
+  const search = { guards: next.result.checks, notRun: [], historyError: findMissingComparison(snapshot) }
+  const { ban, doubts } = findingsOf(search.guards, snapshot, [], { search }).restarts
+  return done({
+    snapshot,
+    lifecycle,
+    danger: ban && refuseForBan(ban, snapshot),
+    doubt: refuseForCheck(doubts),
+    uncompared: refuseForHistory(doubts),
+  })
 }
 
-const dangerIn = (checks: readonly JudgedCheck[], snapshot: Snapshot): Judged | null => {
-  const { ban } = findingsOf(checks, snapshot)
-  if (ban === null) return null
+const refuseForBan = (ban: RestartBan, snapshot: Snapshot): Judged => {
   const { summary, actions, targets } = ban.finding
   const consequences = ban.checks.map((check) => `check:${check}`)
   const caution = cautionFor(snapshot, ban.finding)
@@ -73,54 +81,25 @@ const dangerIn = (checks: readonly JudgedCheck[], snapshot: Snapshot): Judged | 
   }
 }
 
-/**
- * The answer instead of yes if a check has no result; null if all have one. What a node that is down would have reported is not needed. And
- * without the metadata store, no node that runs may stop anyway.
- */
-const doubtIn = (
-  checks: readonly JudgedCheck[],
-  { snapshot, lifecycle: { state, nodes } }: Pick<ClusterReading, 'snapshot' | 'lifecycle'>,
-): Judged | null => {
-  if (state === 'metadata-unavailable') return null
-  const isDown = (node: string) => isSilent(nodes.get(node)?.state)
-  const [lacking] = checks
-    .filter(({ required }) => required)
-    .flatMap(({ check, judgements }) => {
-      const unread = unreadBy(check, snapshot)
-      const lacksOnlyDown = unread.length > 0 && unread.every(({ kind, id }) => kind === 'node' && isDown(id))
-      return judgements.flatMap(({ target, outcome }) => {
-        const isExcused = target.kind === 'node' ? isDown(target.id) : lacksOnlyDown
-        return outcome.kind === 'error' || (outcome.kind === 'unknown' && !isExcused)
-          ? [{ id: check.id, reason: outcome.error.message }]
-          : []
-      })
-    })
-  if (lacking === undefined) return null
+const refuseForCheck = (doubts: readonly RestartDoubt[]): Judged | null => {
+  const doubt = doubts.find((one) => one.cause === 'no-result')
+  if (doubt === undefined) return null
   return {
     ...noDetails,
     answer: 'unknown',
-    because: `${lacking.id} has no result, and could forbid this: ${lacking.reason}`,
-    nextSteps: [toAction({ text: 'Find out why:', command: preflight('check', lacking.id) })],
+    because: `${doubt.check} has no result, and could forbid this: ${doubt.error.message}`,
+    nextSteps: [toAction({ text: 'Find out why:', command: preflight('check', doubt.check) })],
   }
 }
 
-/** The answer instead of yes if the policy requires a history that could not be compared; otherwise null. */
-const requireHistory = (snapshot: Snapshot): Judged | null => {
-  const history = findBanHistory(snapshot)
-  if (history?.isRequired !== true || history.comparison.error === null) return null
+const refuseForHistory = (doubts: readonly RestartDoubt[]): Judged | null => {
+  const doubt = doubts.find((one) => one.cause === 'history')
+  if (doubt === undefined) return null
   return {
     ...noDetails,
     answer: 'unknown',
-    because: '`policy.requireHistory` is set, but nothing was compared with the history',
-    nextSteps: actionsFor(history.comparison.error),
+    because: 'nothing was compared with the history, which can show damage that forbids restarts',
+    nextSteps: actionsFor(doubt.error),
     consequences: ['no-history'],
   }
 }
-
-/** What the facts of a check could not be read for. */
-const unreadBy = (check: Check, { facts }: Snapshot): readonly Target[] =>
-  neededFacts([check]).flatMap(({ id, per }) =>
-    Object.entries(facts[id] ?? {}).flatMap(([subject, { status }]) =>
-      status === 'unavailable' ? [{ kind: per, id: subject }] : [],
-    ),
-  )

@@ -14,7 +14,7 @@ import {
 import { beforeStep, disputesIn, partsOf, isDown } from '@restate-preflight/core/host'
 import type { StepResults } from '@restate-preflight/engine/parts'
 import type { ClusterReading } from './danger.ts'
-import type { Question } from './question.ts'
+import type { Judged, Question } from './question.ts'
 import { componentsForRemoval } from './removal-components.ts'
 
 /** A question about the latest read. */
@@ -83,6 +83,10 @@ export const situationOf = (asking: Asking): NodeSituation => {
     areDown: question.nodes.size > 0 && [...question.nodes].every((id) => isSilentIn(snapshot, id)),
   }
 }
+
+/** Why a ban may have been missed, unless the user has accepted that; otherwise null. */
+export const findOpenDoubt = ({ doubt, uncompared, question: { accepted = [] } }: Asking): Judged | null =>
+  doubt ?? (uncompared?.consequences?.every((one) => accepted.includes(one)) === true ? null : uncompared)
 
 /** Whether something would stop, and continue with all data when the nodes are back. */
 const isOnlyPause = (

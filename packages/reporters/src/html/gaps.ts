@@ -27,16 +27,10 @@ export const gapsSection = (report: Report, summary: Summary): Markup | null => 
   )
 }
 
-export const omissionBlock = ({ text, details = [], steps = [], setting }: Omission): Markup => {
-  const configuration =
-    setting === undefined
-      ? null
-      : html`<p>${setting.advice}</p>
-          <pre>${setting.lines.join('\n')}</pre>`
-  return html`<div class="note">
-    ${[text, ...details].map((one) => html`<p>${prose(one)}</p>`)} ${stepList(steps)} ${configuration}
+export const omissionBlock = ({ text, details = [], steps = [] }: Omission): Markup =>
+  html`<div class="note">
+    ${[text, ...details].map((one) => html`<p>${prose(one)}</p>`)} ${stepList(steps)}
   </div>`
-}
 
 const checkTable = (unknown: readonly CheckReport[], report: Report): Markup =>
   wideTable(

@@ -136,11 +136,10 @@ const pluginTable = ({ plugins, unchecked }: Summary): readonly string[] => {
     : [table(['Plugin', 'Grade', 'Checks'], rows), `_${gradeScale}_`]
 }
 
-const omissionBlocks = ({ text, details = [], steps = [], setting }: Omission): readonly string[] => [
+const omissionBlocks = ({ text, details = [], steps = [] }: Omission): readonly string[] => [
   inline(clipped(text, maxOmission)),
   ...details.map(safe),
   ...steps.map((step) => listItem('-', safe(actionText(step)))),
-  ...(setting === undefined ? [] : [listItem('-', setting.advice, setting.lines, 'yaml')]),
 ]
 
 const changeList = ({ changes }: Report): readonly string[] => {

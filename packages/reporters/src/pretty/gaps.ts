@@ -3,21 +3,17 @@ import { agree, counted, type ErrorRecord } from '@restate-preflight/core'
 import { capitalized, standingOf } from '@restate-preflight/core/host'
 import { wrap } from '../screen/layout.ts'
 import { outcomeMarks } from '../screen/marks.ts'
-import { commandBlock, stepsBlock, textWidth, title, type Block, type Page } from '../screen/page.ts'
+import { stepsBlock, textWidth, title, type Block, type Page } from '../screen/page.ts'
 import { distinctErrors, type Summary } from '../summary/summary.ts'
 import type { Omission } from '../summary/omissions.ts'
 
 const maxReasons = 3
 
-/** What was left out, and the configuration that changes this. */
-export const omissionLines = (page: Page, { text, details = [], steps = [], setting }: Omission): Block => {
-  const lines = [
-    ...[text, ...details].flatMap((one) => wrap(one, textWidth(page))),
-    ...stepsBlock(page, steps),
-  ]
-  if (setting === undefined) return lines
-  return [...lines, ...stepsBlock(page, [{ text: setting.advice }]), ...commandBlock(page, setting.lines, 2)]
-}
+/** What was left out, and what to do about it. */
+export const omissionLines = (page: Page, { text, details = [], steps = [] }: Omission): Block => [
+  ...[text, ...details].flatMap((one) => wrap(one, textWidth(page))),
+  ...stepsBlock(page, steps),
+]
 
 /** Checks that could not run, with the reason. Empty if a finding explains them or the gate fails anyway. */
 export const unknownLines = (page: Page, report: Report, { unknown, errors }: Summary): Block => {

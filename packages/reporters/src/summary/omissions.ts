@@ -1,6 +1,6 @@
 import { type Action, agree, counted, type ErrorRecord, list, nodeName } from '@restate-preflight/core'
-import { capitalized } from '@restate-preflight/core/host'
-import { describeComparison, historyFailureTexts, type Report } from '@restate-preflight/engine'
+import { actionsFor, capitalized } from '@restate-preflight/core/host'
+import { describeComparison, historyFailureTexts, isUnreached, type Report } from '@restate-preflight/engine'
 import { listed } from '../screen/layout.ts'
 import { nodesOutOfReach } from './plugin-lines.ts'
 
@@ -11,8 +11,6 @@ export interface Omission {
   /** Further lines, such as errors. */
   readonly details?: readonly string[]
   readonly steps?: readonly Action[]
-  /** The configuration with which it would stop the gate. */
-  readonly setting?: { readonly advice: string; readonly lines: readonly string[] }
   /** Set if it describes the configuration or a new history, and nothing that has failed. */
   readonly isAboutSetup?: true
   /** Set if it shows the way past a check that has stopped the gate. */
@@ -22,7 +20,6 @@ export interface Omission {
 /** What a run has left out because of its connection, its configuration or its history. */
 export const findOmissions = (report: Report, isVerbose: boolean): readonly Omission[] => [
   ...ofNodes(report, isVerbose),
-  ...ofCustomChecks(report, isVerbose),
   ...ofHistory(report),
   ...ofConnection(report),
   ...describeBlockedFix(report),
@@ -36,15 +33,12 @@ export const describeError = ({ message, code, actions = [] }: ErrorRecord): Omi
 
 /** The omissions in a few words each, for the last line. Those that decide the gate are already its reason. */
 export const nameOmissions = (report: Report): readonly string[] => {
-  const { history, skippedRequired, requiredWithoutResult, gate, verdict } = report
+  const { history, requiredWithoutResult, gate, verdict } = report
   const decisive = verdict === 'inconclusive' ? gate.reasons[0]?.rule : undefined
   const parts: string[] = []
   if (history !== undefined && decisive !== 'require-history') parts.push(historyFailureTexts[history.failed])
-  if (skippedRequired !== undefined && skippedRequired.configuration.length > 0) {
-    const { checks } = skippedRequired
-    parts.push(`${list(checks)} ${agree(checks.length, 'was', 'were')} skipped`)
-  }
-  if (requiredWithoutResult !== undefined) parts.push(`${listed(requiredWithoutResult, 5)} had no result`)
+  if (requiredWithoutResult !== undefined && decisive !== 'required-results')
+    parts.push(`${listed(requiredWithoutResult, 5)} had no result`)
   return parts
 }
 
@@ -77,35 +71,41 @@ const ofNodes = (report: Report, isVerbose: boolean): readonly Omission[] => {
   ]
 }
 
-const ofCustomChecks = ({ customChecks }: Report, isVerbose: boolean): readonly Omission[] => {
-  if (customChecks === undefined) return []
-  const { notes, configuration: lines } = isVerbose ? customChecks : (customChecks.brief ?? customChecks)
-  // A single note only has the number of checks, which the line of their plugin shows.
-  if (notes.length < 2) return []
-  const advice = 'To let these checks stop the gate, set this in the configuration:'
-  return [
-    { text: notes.join(' '), isAboutSetup: true, ...(lines !== undefined && { setting: { advice, lines } }) },
-  ]
-}
-
-const ofHistory = ({ history, firstRecordedRun, comparedWith }: Report): readonly Omission[] => {
-  if (comparedWith !== undefined) return [{ text: describeComparison(comparedWith), isAboutSetup: true }]
+const ofHistory = ({ history, firstRecordedRun, comparedWith, gate, run }: Report): readonly Omission[] => {
+  const isRefused = gate.reasons.some(({ rule }) => rule === 'require-history')
+  const steps = isRefused ? listHistorySteps(history?.error ?? comparedWith?.error, run.profile) : []
+  if (comparedWith !== undefined)
+    return [{ text: describeComparison(comparedWith), steps, ...(!isRefused && { isAboutSetup: true }) }]
   if (history === undefined) return firstRecordedRun ? [{ text: firstRunText, isAboutSetup: true }] : []
   const { failed, error, notChecked } = history
   const cause = `${capitalized(historyFailureTexts[failed])}: ${error.message.replace(/\.$/u, '')} (${error.code}).`
-  return [{ text: notChecked.length === 0 ? cause : `${cause} Not checked: ${list(notChecked)}.` }]
+  return [{ text: notChecked.length === 0 ? cause : `${cause} Not checked: ${list(notChecked)}.`, steps }]
 }
 
-const ofConnection = ({ skippedRequired, checks }: Report): readonly Omission[] => {
-  if (skippedRequired === undefined) return []
-  const skipped = checks.filter(({ id }) => skippedRequired.checks.includes(id))
-  const sentences = [...Map.groupBy(skipped, ({ reason }) => reason)].map(([reason, same]) => {
-    const predicate = agree(same.length, 'is required, but was skipped', 'are required, but were skipped')
-    return `${list(same.map(({ id }) => id))} ${predicate}: ${reason}.`
+const listHistorySteps = (error: ErrorRecord | null | undefined, profile: string): readonly Action[] => [
+  ...(error ? actionsFor(error) : []),
+  { text: `To go without the history, set \`policy: { requireHistory: false }\` in the profile ${profile}.` },
+]
+
+const ofConnection = ({ requiredWithoutResult = [], checks, scope }: Report): readonly Omission[] => {
+  const unreached = checks.filter(
+    (check) => requiredWithoutResult.includes(check.id) && isUnreached(check, scope),
+  )
+  return [...Map.groupBy(unreached, ({ reason }) => reason)].map(([reason, same]) => {
+    const ids = same.map(({ id }) => id)
+    const them = agree(ids.length, 'it', 'them')
+    return {
+      text: `${list(ids)} ${agree(ids.length, 'is', 'are')} required, but ${reason ?? 'this machine cannot reach all nodes'}.`,
+      steps: [
+        {
+          text: 'Pass a node with `-s` and the Admin API with `--admin-url`, on a machine that reaches them.',
+        },
+        {
+          text: `To go without ${them} here, add \`--skip ${ids.join()}\`, or the same \`skip\` to the profile.`,
+        },
+      ],
+    }
   })
-  const lines = skippedRequired.configuration
-  const advice = 'To stop the gate in this case, set this in the configuration:'
-  return [{ text: sentences.join(' '), ...(lines.length > 0 && { setting: { advice, lines } }) }]
 }
 
 const describeBlockedFix = ({ customChecks }: Report): readonly Omission[] => {

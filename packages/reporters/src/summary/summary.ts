@@ -30,7 +30,7 @@ export interface Summary extends Headline {
   readonly findings: ShownFindings
   /** The checks without a result. */
   readonly unknown: readonly CheckReport[]
-  /** Why checks could not run, as far as no finding explains it: one error for each code. */
+  /** Why checks could not run, as far as no finding explains it, without repetitions. */
   readonly errors: readonly ErrorRecord[]
   readonly omissions: readonly Omission[]
   /** The last line. `decision` leaves out the exit code. */
@@ -97,13 +97,16 @@ export const markOf = (report: Report): Summary['mark'] => {
   return { glyph: verdictGlyphs[shown], tone: verdictTones[shown] }
 }
 
-/** The first error of each code. */
+/** The first error of each code. Those of plugins share their codes, so their messages tell them apart. */
 export const distinctErrors = (errors: readonly ErrorRecord[]): readonly ErrorRecord[] => {
-  const byCode = Map.groupBy(errors, ({ code }) => code)
+  const byKind = Map.groupBy(errors, ({ code, message }) => (isOfPlugin(code) ? message : code))
   // If there are other errors, they explain why no node could be asked.
-  if (byCode.size > 1) byCode.delete('RP6004')
-  return [...byCode.values()].flatMap((same) => same.slice(0, 1))
+  if (byKind.size > 1) byKind.delete('RP6004')
+  return [...byKind.values()].flatMap((same) => same.slice(0, 1))
 }
+
+/** Collectors have the codes from RP5003 on, and checks those from RP7001 on. */
+const isOfPlugin = (code: string): boolean => (code >= 'RP5003' && code < 'RP6') || code >= 'RP7001'
 
 const findCaveats = (report: Report, hasPluginLines: boolean): readonly string[] => {
   const scope = report.scope && withoutKnownGaps(report.scope, report, hasPluginLines)

@@ -65,11 +65,14 @@ export const answerAboutDeployment = async (
     clock: systemClock,
     onProgress: ({ because, leftMs }) => run.progress.blocked(because, leftMs),
   })
-  const shorten = (shown: typeof report): typeof report => custom?.shorten(shown, flags.verbose) ?? shown
-  await finishForCi(run, custom?.noted(report) ?? report, {
-    outputs,
-    exitCode: report.exitCode,
-    pretty: (shown, style) => canIDeploymentPretty(shorten(shown), { ...style, verbose: flags.verbose }),
-    ci: (shown) => canIDeploymentForCi(shorten(shown)),
-  })
+  await finishForCi(
+    run,
+    { ...report, notes: [...(custom?.notes ?? []), ...report.notes] },
+    {
+      outputs,
+      exitCode: report.exitCode,
+      pretty: canIDeploymentPretty,
+      ci: canIDeploymentForCi,
+    },
+  )
 }

@@ -14,7 +14,6 @@ import { kubernetesOf } from '../../connect/gateway.ts'
 import { ciFormatNames, finishForCi } from '../../reports/ci-outputs.ts'
 import { parseOutputs } from '../../output/outputs.ts'
 import { prepareForRestart } from '../../plugins/prepare.ts'
-import { trackCustomChecks } from '../../plugins/custom-notes.ts'
 import { withNodes } from '../../connect/with-nodes.ts'
 
 export default class CanI extends PreflightCommand {
@@ -125,9 +124,9 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
     const waitMs = durationOf('wait', flags.wait, '5m') ?? 0
     using run = startRun(flags, settings, { prepared, timeoutMs: settings.timeoutMs + waitMs })
     const { signal, progress } = run
-    const { compareForBans } = await import('../../history/compare-for-bans.ts')
-    const { checks, noted, shorten } = trackCustomChecks(prepared)
-    await using source = compareForBans(await run.open(), { settings, config: loaded.config, checks })
+    const { withBanHistory } = await import('../../history/ban-history.ts')
+    const checks = prepared.plan.planned
+    await using source = withBanHistory(await run.open(), { settings, config: loaded.config, checks })
     if (kubeNode !== undefined) {
       const { api, namespace } = await kubernetesOf(settings)
       const { requireKubeNode } = await import('@restate-preflight/kubernetes')
@@ -150,11 +149,11 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
       onWait: progress.waiting,
       onAnswer: ({ because }, leftMs) => progress.blocked(because, leftMs),
     })
-    await finishForCi(run, noted(report), {
+    await finishForCi(run, report, {
       outputs,
       exitCode: report.exitCode,
-      pretty: (shown, style) => canIPretty(shorten(shown, flags.verbose), style),
-      ci: (shown) => canIForCi(shorten(shown, flags.verbose)),
+      pretty: canIPretty,
+      ci: canIForCi,
       snapshot,
     })
   }

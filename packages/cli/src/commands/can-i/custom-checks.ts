@@ -1,14 +1,21 @@
 import type { LoadedConfig, Settings } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import { isBuiltin } from '@restate-preflight/core/host'
-import { type PlannedCollector, selectCluster, type Waiver } from '@restate-preflight/engine'
-import { trackCustomChecks, type TrackedChecks } from '../../plugins/custom-notes.ts'
+import {
+  type PlannedCheck,
+  type PlannedCollector,
+  selectCluster,
+  type Waiver,
+} from '@restate-preflight/engine'
 import { customChecksIn, enforcesCustomChecks } from '../../plugins/custom-plugins.ts'
 import { prepare, waiversOf } from '../../plugins/prepare.ts'
 
-export interface PreparedCustomChecks extends TrackedChecks {
+export interface PreparedCustomChecks {
+  readonly checks: readonly PlannedCheck[]
   readonly collectors: readonly PlannedCollector[]
   readonly waivers: readonly Waiver[]
+  /** What the answer should mention. */
+  readonly notes: readonly string[]
 }
 
 /**
@@ -26,14 +33,8 @@ export const customChecksOf = async (
   } catch (error) {
     // Jobs that only remove deployments can share a configuration without installing its plugins.
     if (!isRemoval || enforcesCustomChecks(loaded.config) || !PreflightError.is(error)) throw error
-    const note = `No custom check ran (${error.code}: ${error.message}). To require them, set \`enforceCustomChecks: all\`.`
-    return {
-      checks: [],
-      collectors: [],
-      waivers: [],
-      noted: (answer) => ({ ...answer, notes: [note, ...answer.notes] }),
-      shorten: (answer) => answer,
-    }
+    const notes = [`No custom check ran (${error.code}: ${error.message}).`]
+    return { checks: [], collectors: [], waivers: [], notes }
   }
 }
 
@@ -47,15 +48,13 @@ const load = async (
     { ...settings, select: [], skip: [], advisory: [] },
     { forStep: true },
   )
-  const { plugins, collectors } = prepared
-  const { checks, noted, shorten } = trackCustomChecks(prepared)
+  const { plugins, collectors, plan } = prepared
   const custom = new Set(customChecksIn(plugins))
   // A removal only runs checks of the step, which cannot be waived.
   const waivers = isRemoval ? undefined : await waiversOf(loaded, settings, plugins)
   return {
-    checks: checks.filter(({ check }) => custom.has(check)),
-    noted,
-    shorten,
+    checks: plan.planned.filter(({ check }) => custom.has(check)),
+    notes: [],
     collectors,
     waivers: waivers === undefined ? [] : selectCluster(waivers, settings).waivers,
   }

@@ -1,14 +1,14 @@
 import type { Settings } from '@restate-preflight/config'
-import { gateAgain, type GatePolicy, type Report, systemClock } from '@restate-preflight/engine'
+import { gateAgain, type GatePolicy, needsHistory, type Report, systemClock } from '@restate-preflight/engine'
 import { printable } from '@restate-preflight/reporters/formats'
 import { onSameCluster } from '../../advice/same-cluster.ts'
 import { type CheckRequest, checkTarget } from '../../check/check-target.ts'
 import { prepareForGate, wantedOf } from '../../plugins/prepare.ts'
-import { dropSkippedRequired, withSkippedRequired } from '../../check/skipped-required.ts'
+import { findHistory } from '../../history/ban-history.ts'
 import { expectedIn } from '../../compat/files.ts'
 import { readReport } from '../../connect/source.ts'
 import { type ChosenSettings, withTargetFor } from '../../connect/with-nodes.ts'
-import { withCustomNotes } from '../../plugins/custom-notes.ts'
+import { describeCustomChecks } from '../../plugins/custom-results.ts'
 
 interface GateRequest extends CheckRequest {
   readonly flags: CheckRequest['flags'] & { readonly problems?: boolean }
@@ -32,15 +32,16 @@ export const checkTargets = async (
   const { report } = await checkTarget(settings, { ...request, wait })
   if (elsewhere === undefined || !report.gate.passed) return report
   const leftMs = Math.round((waitMs ?? 0) - (performance.now() - startedMs))
+  const ofOther = await prepareForGate(loaded, elsewhere)
   const other = await checkTarget(elsewhere, {
     ...request,
-    prepared: await prepareForGate(loaded, elsewhere),
     flags: { ...flags, record: false },
     // The Admin API alone cannot give results for the checks of nodes.
+    prepared: { ...ofOther, plan: { ...ofOther.plan, required: [] } },
     policy: { ...policy, policy: { ...policy.policy, requiredChecks: [] } },
     wait: leftMs > 0 ? { forMs: leftMs, onObstacle } : undefined,
   })
-  return other.report.gate.passed ? report : dropSkippedRequired(other.report)
+  return other.report.gate.passed ? report : other.report
 }
 
 /** Applies the rules of the gate to the report of an earlier run. */
@@ -51,14 +52,13 @@ export const judgeSavedReport = async (
 ): Promise<Report> => {
   const saved = await readReport(file)
   const report = gateAgain(saved, policy, {
-    ofDeployment: prepared.plan.ofDeployment,
+    plan: prepared.plan,
+    hasHistory: findHistory(settings) !== null && needsHistory(policy),
     nowMs: systemClock.now(),
     wanted: expectedIn(saved, wantedOf(prepared), { named: settings.select, config: loaded.config }),
   })
-  const noted = withCustomNotes(withSkippedRequired(report, prepared, settings), prepared, settings, {
-    isSaved: true,
-  })
-  return onSameCluster(noted, flags, settings)
+  const described = describeCustomChecks(report, prepared.plugins, settings, { isSaved: true })
+  return onSameCluster(described, flags, settings)
 }
 
 const loadObstaclePrinter = async (): Promise<(report: Report) => void> => {

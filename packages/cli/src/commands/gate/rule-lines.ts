@@ -37,5 +37,9 @@ const roundedDown = (value: number): number => Math.floor(value * 1_000) / 1_000
 /** Rules that fail the gate take precedence over rules that make it inconclusive. */
 const decisive = (rules: readonly Rule[]): Rule | undefined => {
   const broken = rules.filter(({ held }) => !held)
-  return broken.find(({ name }) => name === 'fail-on' || name.startsWith('max-findings-')) ?? broken[0]
+  return (
+    broken.find(
+      ({ name }) => ['fail-on', 'restarts-allowed'].includes(name) || name.startsWith('max-findings-'),
+    ) ?? broken[0]
+  )
 }

@@ -2,12 +2,13 @@ import type { PlannedCollector } from '@restate-preflight/engine'
 import type { KubernetesApi } from '@restate-preflight/kubernetes'
 import type { GuardProcess } from '@restate-preflight/kubernetes/guard'
 import { connect } from '../../connect/connection.ts'
-import { type BanSearch, compareForBans } from '../../history/compare-for-bans.ts'
+import { type BanSearch, withBanHistory } from '../../history/ban-history.ts'
 import { showProgress } from '../../output/progress.ts'
 import { openSource } from '../../connect/source.ts'
 
 /** A node that hangs is asked twice, and that must end long before the timeout of the webhook. */
 const maxReplyMs = 5_000
+const maxHistoryMs = 2_000
 
 /**
  * Returns the functions with which the guard reaches Restate. The cluster is read through the addresses of the pods, and those that the
@@ -33,7 +34,9 @@ export const clusterOpener = async (
   return {
     // The default file belongs to a user, and not to a server.
     openCluster: async (ofPods) =>
-      settings.history === null ? open(ofPods) : compareForBans(await open(ofPods), search),
+      settings.history === null
+        ? open(ofPods)
+        : withBanHistory(await open(ofPods), search, { timeoutMs: maxHistoryMs }),
     askNode: async (address, signal) => {
       // A node reports its identity from memory, so that takes no longer than a connection.
       const rpcTimeoutMs = Math.min(settings.rpcTimeoutMs, settings.connectTimeoutMs, maxReplyMs)

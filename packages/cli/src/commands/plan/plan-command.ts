@@ -7,7 +7,6 @@ import { durationOf, namesIn } from '../../flags/flag-values.ts'
 import { configFlags, connectionFlags, outputFlags, recordFlags, repeatable } from '../../flags/flags.ts'
 import { parseOutputs } from '../../output/outputs.ts'
 import type { Prepared } from '../../plugins/prepare.ts'
-import { trackCustomChecks } from '../../plugins/custom-notes.ts'
 import type { RunPlanInput } from './run-plan.ts'
 
 /** The flags of all plans. */
@@ -65,9 +64,8 @@ export const planCommand = async (
   const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
   const timeoutMs = flags.run === undefined ? settings.timeoutMs : maxRunMs
   using run = startRun(flags, settings, { prepared, timeoutMs })
-  const { checks, noted, shorten } = trackCustomChecks(prepared)
   const { report, snapshot } = await runPlan(run, {
-    checks,
+    checks: prepared.plan.planned,
     settings,
     config: prepared.config,
     tool,
@@ -79,10 +77,10 @@ export const planCommand = async (
     stateFile: flags.state,
   })
   const { planPretty } = await import('@restate-preflight/maintenance')
-  run.finish(noted(report), {
+  run.finish(report, {
     outputs,
     exitCode: report.exitCode,
-    pretty: (shown, style) => planPretty(shorten(shown, flags.verbose), style),
+    pretty: planPretty,
     snapshot,
   })
 }

@@ -18,7 +18,7 @@ import {
   rollThrough,
 } from '@restate-preflight/maintenance'
 import { printable } from '@restate-preflight/reporters/formats'
-import { type BanSearch, compareForBans } from '../../history/compare-for-bans.ts'
+import { type BanSearch, withBanHistory } from '../../history/ban-history.ts'
 import type { CommandRun } from '../../running/command-run.ts'
 import { openState, removeState, saveState } from './state-file.ts'
 
@@ -45,7 +45,7 @@ export const runPlan = async (
 ): Promise<{ readonly report: PlanReport; readonly snapshot: Snapshot }> => {
   const { checks, tool, to, command, waitMs, downtimeMs, accepted, stateFile } = input
   if (command !== undefined) refuseWithoutNode(command)
-  await using source = compareForBans(await run.open(), input)
+  await using source = withBanHistory(await run.open(), input)
   const { signal, progress } = run
   const { report: plan, snapshot } = await planRestart({
     tool,

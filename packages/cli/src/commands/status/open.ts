@@ -7,7 +7,6 @@ import {
   allClustersStatus,
   type AllClustersStatus,
   buildStatus,
-  type SnapshotSource,
   type StatusReport,
   runStatus,
 } from '@restate-preflight/engine'
@@ -15,6 +14,8 @@ import { inParallel } from '../../check/all-clusters.ts'
 import { openOrExplain } from '../../connect/open-or-explain.ts'
 import type { Progress } from '../../output/progress.ts'
 import { openSource } from '../../connect/source.ts'
+import type { OpenSource } from '../../connect/disposable-source.ts'
+import { withHistoryForAdvice } from '../../history/ban-history.ts'
 import { judgingOf } from '../../check/judging.ts'
 import type { StatusChecks } from './checks.ts'
 
@@ -77,14 +78,14 @@ export const openAll = async (
 }
 
 const readStatus = (
-  source: SnapshotSource,
+  source: OpenSource,
   { settings, prepared, waivers }: StatusTarget,
   context: StatusContext,
 ): Promise<StatusReport> => {
   const { tool, withStore, signal } = context
   return runStatus({
     ...judgingOf(settings, prepared, waivers, tool),
-    source,
+    source: withHistoryForAdvice(source, settings, prepared),
     // Partitions with a single replica can start on another node if its log is complete.
     also: [facts.trimPoint, ...(withStore ? [facts.metrics, facts.memberReads] : [])],
     withStore,

@@ -9,7 +9,7 @@ import { configuredClusters } from '../../check/all-clusters.ts'
 import { PreflightCommand } from '../../running/base-command.ts'
 import { startRun } from '../../running/command-run.ts'
 import { durationOf } from '../../flags/flag-values.ts'
-import { allFlag, configFlags, connectionFlags, outputFlags } from '../../flags/flags.ts'
+import { allFlag, configFlags, connectionFlags, outputFlags, recordFlags } from '../../flags/flags.ts'
 import { endOfWatch } from '../metadata/metadata-flags.ts'
 import { parseOutputs, watchesAsJson } from '../../output/outputs.ts'
 import { withDefaultTimeouts } from '../../connect/default-timeouts.ts'
@@ -37,6 +37,7 @@ export default class Status extends PreflightCommand {
     all: allFlag(['from']),
     ...connectionFlags,
     ...outputFlags,
+    history: recordFlags.history,
     metadata: Flags.boolean({
       description:
         'also show the members of the metadata store, and their storage; reads the metrics of every node twice, 2 s apart',

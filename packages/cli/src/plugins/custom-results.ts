@@ -1,11 +1,28 @@
 import type { Settings } from '@restate-preflight/config'
-import type { Check } from '@restate-preflight/core'
+import { type Check, counted, type Plugin } from '@restate-preflight/core'
 import { shellWord } from '@restate-preflight/core/host'
 import { matchesSelector, type Report } from '@restate-preflight/engine'
-import { readsServices } from './custom-plugins.ts'
+import { customChecksIn, readsServices } from './custom-plugins.ts'
+
+/** Adds how many custom checks ran, and the way past those that would stop their own fix. Without custom plugins, the report stays as it is. */
+export const describeCustomChecks = (
+  report: Report,
+  plugins: readonly Plugin[],
+  settings: Settings,
+  { isSaved = false }: { readonly isSaved?: boolean } = {},
+): Report => {
+  const all = customChecksIn(plugins)
+  if (all.length === 0) return report
+  const ran = all.filter(({ id }) =>
+    report.checks.some((one) => one.id === id && one.targets.judged > 0),
+  ).length
+  const notes = [`${ran === all.length ? '' : `${ran} of `}${counted(all.length, 'custom check')} ran.`]
+  const blockedFix = findBlockedFix(all, report, settings, isSaved)
+  return { ...report, customChecks: { ran, notes, ...(blockedFix && { blockedFix }) } }
+}
 
 /** A gate sees the registered services, so a rule about them also stops the release with the fix. Undefined if no such rule does. */
-export const findBlockedFix = (
+const findBlockedFix = (
   custom: readonly Check[],
   { gate }: Report,
   settings: Settings,

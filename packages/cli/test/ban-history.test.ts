@@ -3,7 +3,7 @@ import type { Config } from '@restate-preflight/core'
 import { findBanHistory } from '@restate-preflight/engine/parts'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
-import { compareForBans } from '../src/history/compare-for-bans.ts'
+import { withBanHistory } from '../src/history/ban-history.ts'
 import { createCommands } from './every-command.ts'
 import { temporaryFolder } from './folder.ts'
 
@@ -16,7 +16,7 @@ const comparing = (config: Config, live = true) => {
     collect: async () => clusterBuilder().build(),
     [Symbol.asyncDispose]: async () => {},
   }
-  const source = compareForBans(cluster, { settings, config, checks: [] })
+  const source = withBanHistory(cluster, { settings, config, checks: [] })
   return async () =>
     findBanHistory(await source.collect({ needs: new Set(), signal: new AbortController().signal }))
       ?.comparison
@@ -31,10 +31,10 @@ it('does not compare a saved snapshot', async () => {
   expect(await comparing({ history: { file: folder.file('history.db') } }, false)()).toBeUndefined()
 })
 
-it('tries a required history again, so that a wait ends once a run is recorded', async () => {
+it('tries a missing history again, so that a wait ends once a run is recorded', async () => {
   await using folder = await temporaryFolder()
   const history = { file: folder.file('history.db') }
-  const compare = comparing({ history, profiles: { maintenance: { policy: { requireHistory: true } } } })
+  const compare = comparing({ history })
   expect(await compare()).toMatchObject({ runAt: null })
   await createCommands(clusterBuilder(), { history }).check('audit', true)
   expect(await compare()).toMatchObject({ error: null })
