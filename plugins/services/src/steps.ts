@@ -89,8 +89,8 @@ export const stepsToLatest = (
   )
   const movable = { ...query, movable: true }
   return note === undefined
-    ? stepsToMoveSafely(named, query, version, selection, haveSteps(groups, services))
-    : [note, ...stepsToMoveSafely(named, movable, version, movable, haveSteps(groups, services))]
+    ? stepsToMoveSafely(named, query, selection, haveSteps(groups, services))
+    : [note, ...stepsToMoveSafely(named, movable, movable, haveSteps(groups, services))]
 }
 
 /** Whether these pinned calls are known to have taken steps. A wait is a step, and without state, only a step can pin a call. */

@@ -65,12 +65,11 @@ export type SeenCalls = Pick<FailingCalls, 'deployment' | 'status'> &
 
 /**
  * The steps for the calls that the release leaves behind. `seen` are its failing calls so far. Calls keep arriving until the rollback, so
- * the commands select by conditions. `hangingCalls` is the number of those that hang so far. The version has no effect.
+ * the commands select by conditions. `hangingCalls` is the number of those that hang so far.
  */
 export const stepsToRepair = (
   rollback: Rollback,
   seen: readonly SeenCalls[],
-  _version?: string,
   hangingCalls = 0,
 ): readonly ActionDraft[] => {
   const { failing, pinned, unpinned, hanging, waiting } = callsOfRollback(rollback)

@@ -28,8 +28,8 @@ describe('stepsToMove', () => {
     ])
   })
 
-  it.each([undefined, '1.7.12', '1.8.1'])('pauses, lists again, moves and resumes on %s', (version) => {
-    expect(commandsOf(stepsToMove('Move them', failing, 'latest', version))).toEqual(moveOfAll)
+  it('pauses, lists again, moves and resumes', () => {
+    expect(commandsOf(stepsToMove('Move them', failing))).toEqual(moveOfAll)
   })
 
   it('does not begin with a pause, which an alert would quote alone', () => {
@@ -46,7 +46,7 @@ describe('stepsToMove', () => {
 
 describe('stepsToMoveSafely', () => {
   it('reads the journals again after the pause, and spares running attempts', () => {
-    expect(commandsOf(stepsToMoveSafely('the 3 calls', failing, '1.8.1'))).toEqual([
+    expect(commandsOf(stepsToMoveSafely('the 3 calls', failing))).toEqual([
       `${listed} --failing --status backing-off,paused,ready --without-steps --ids | tee calls.txt | ${each} pause`,
       `${listed} --status paused --without-steps --ids | grep -Fx -e none -f calls.txt | ${each} resume --deployment latest`,
       `${each} resume < calls.txt`,
@@ -63,7 +63,7 @@ describe('stepsToMoveSafely', () => {
   })
 
   it('leaves out the move that would select no call', () => {
-    expect(commandsOf(stepsToMoveSafely('the 3 calls', failing, undefined, failing, true))).toEqual(moveOfAll)
+    expect(commandsOf(stepsToMoveSafely('the 3 calls', failing, failing, true))).toEqual(moveOfAll)
   })
 
   it('only moves calls that hang together with all calls', () => {

@@ -43,13 +43,12 @@ export const betweenAttempts = (calls: CallQuery): CallQuery => {
 
 /**
  * The steps that move pinned calls to another deployment, whatever they have done so far. `purpose` is the sentence of the first step
- * without its end, such as `Move the 31 calls to the latest deployment`. That step warns of wrong results. The version has no effect.
+ * without its end, such as `Move the 31 calls to the latest deployment`. That step warns of wrong results.
  */
 export const stepsToMove = (
   purpose: string,
   calls: CallSelection | ListedCalls,
   to = 'latest',
-  _version?: string,
 ): readonly ActionDraft[] => [
   ...sequenceFor(`${noteOnChangedSteps} ${purpose}`, calls, to),
   ...('places' in calls ? stepForRest(calls) : []),
@@ -58,12 +57,11 @@ export const stepsToMove = (
 /**
  * Like `stepsToMove`, for a latest deployment that may be a revert. The first step says what waits, and the commands are optional: one
  * sequence for the calls without steps, unless all are known to `haveSteps`, and one for all calls. `named` is, for example, `the 31 calls`.
- * `selection` can name the same calls by their IDs. The version has no effect.
+ * `selection` can name the same calls by their IDs.
  */
 export const stepsToMoveSafely = (
   named: string,
   calls: CallQuery,
-  _version?: string,
   selection: CallSelection = calls,
   haveSteps = false,
 ): readonly ActionDraft[] => {

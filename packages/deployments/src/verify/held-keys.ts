@@ -28,7 +28,7 @@ export const keysAreHeld: ReleaseRule = (evidence) => {
     result: 'failed',
     rule: 'does-not-work',
     because: `calls to ${targetsOf(broken)} wait for keys that failing calls hold on ${shortList([...pins])}`,
-    steps: stepsToMoveSafely('these calls', calls, undefined, calls, haveSteps),
+    steps: stepsToMoveSafely('these calls', calls, calls, haveSteps),
     waitsFor: null,
   }
 }

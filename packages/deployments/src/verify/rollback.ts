@@ -74,7 +74,7 @@ export const withRollback = (
       text: 'A newer deployment gets the new calls. Verify that one:',
       command: preflight('verify'),
     }
-    const repair = stepsToRepair({ ...pinned, way: 'new-address', services: [] }, seen, version, hangingCalls)
+    const repair = stepsToRepair({ ...pinned, way: 'new-address', services: [] }, seen, hangingCalls)
     return { nextSteps: [...steps, newer, ...repair].map(toAction) }
   }
   if (result === 'inconclusive' && !rollback.hasWorked)
@@ -83,7 +83,7 @@ export const withRollback = (
         toAction,
       ),
     }
-  const actions = [...stepsToGoBack(rollback), ...stepsToRepair(pinned, seen, version, hangingCalls)]
+  const actions = [...stepsToGoBack(rollback), ...stepsToRepair(pinned, seen, hangingCalls)]
     .map((step, index) =>
       index === 0 && result === 'inconclusive' ? { ...step, text: `${live} ${step.text}` } : step,
     )

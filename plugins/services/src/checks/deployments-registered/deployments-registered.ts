@@ -62,7 +62,7 @@ export const deploymentsRegistered = defineCheck({
       const calls = chosen(all, { places, ...(isResting && { statuses: ['paused', 'suspended'] }) })
       const toKeep = isGone(first.service)
         ? [register]
-        : stepsToMoveSafely(calls.named, calls.query, undefined, calls.selection, haveSteps(all, services))
+        : stepsToMoveSafely(calls.named, calls.query, calls.selection, haveSteps(all, services))
       // The calls are pinned to a deployment that is gone, so a rollback would not end their outage.
       const causes = standstillsOf(lifecycle, servicesOf(all)).filter((outage) => {
         // Their queues are not known here, so their share of the calls that have started stands in.
