@@ -116,7 +116,8 @@ const auditCopy = async (
     await raiseLogs(stage, (await logsVersion(other)) + 1)
     const report = await operator.audit(stage, step)
     const isLimit = copyStarts === 'together' && stage === copy
-    if (forbidsRestarts(report) !== isLimit)
+    // The original may have no lower version than its copy, and then looks like a cluster that was edited after a restart.
+    if (stage === copy && forbidsRestarts(report) !== isLimit)
       mistakes.push(`${step}: ${isLimit ? 'the stated limit no longer holds' : 'restarts are forbidden'}`)
     mistakes.push(...(await operator.paste(report)))
     return report

@@ -90,9 +90,10 @@ const auditAfterRestart = async (
   const report = await operator.audit(stage, 'edited')
   const mistakes = [...(await operator.paste(report))]
   if (report.gate.passed) mistakes.push('the edit passes the audit')
-  if (dangersIn(report).length > 0 === (restarted === 'all')) mistakes.push('the ban on restarts is wrong')
+  if (dangersIn(report).length === 0) mistakes.push('restarts are not forbidden')
   await stage.restart()
   const later = await stage.call()
+  if (dangersIn(await operator.audit(stage, 'restarted')).length > 0) mistakes.push('the ban does not end')
   if (later !== null) mistakes.push(`after the printed steps, ${later}`)
   return { ...summarize(report, cause), harm, isRepaired: false, mistakes }
 }

@@ -106,6 +106,78 @@ it('forbids no restart once all nodes have started without the features', async 
   expect(await payments.payAll()).toBe(charged)
 })
 
+const sharding = ['controlled-idempotent-sharding']
+
+const setFeatures = async (cluster: LocalCluster, value: readonly string[]): Promise<void> => {
+  await cluster.patchMetadata('nodes_config', JSON.stringify([{ op: 'add', path: '/features', value }]))
+}
+
+it.for([
+  ['lost', sharding, []],
+  ['added', [], sharding],
+] as const)(
+  'charges no payment twice if features are %s after an allowed restart',
+  async ([, good, changed]) => {
+    const { cluster, witness } = await startWithCounters({ env, nodes: 1 }, { partitions: 4 })
+    await setFeatures(cluster, good)
+    await witness.expectCallsAcrossRestart()
+    await using payments = await startPayments(cluster)
+    await using restarts = await serveRestarts(cluster)
+    const user = await createUser(cluster)
+    const change = async (features: readonly string[]): Promise<void> => {
+      await setFeatures(cluster, features)
+      await user.waitForCaches('nodes_config')
+    }
+    expect(await payments.payAll()).toBe(8)
+    await user.audit()
+    await expectYes(user)
+    await witness.expectCallsAcrossRestart()
+
+    await change(changed)
+    await expectBan(user, 'consistency/features-kept')
+    expect((await user.audit()).gate.exitCode).toBe(1)
+    await expectBan(user, 'consistency/features-kept')
+    await change(good)
+    await expectYes(user)
+    await witness.expectCallsAcrossRestart()
+    expect(await payments.payAll()).toBe(8)
+
+    // This time, the node starts with the change before any run has seen it.
+    await change(changed)
+    await user.audit()
+    await witness.expectCallsAcrossRestart()
+    await expectYes(user)
+    const charged = await payments.payAll()
+    expect(charged).toBeGreaterThan(8)
+    await user.audit()
+    await change(good)
+    await witness.expectCallsAcrossRestart()
+    const { nextSteps } = await expectBan(user, 'consistency/features-kept')
+    expect(stepsText(nextSteps)).not.toContain('restatectl')
+    const [record = '', plan = ''] =
+      stepsText(nextSteps).match(/check audit --record|plan .* check:\S+/g) ?? []
+    await user.run(record)
+    const rolled = await user.run(`${plan} --downtime 2m`, '--run', restarts.command)
+    expect(rolled.exitCode, unwrap(rolled)).toBe(0)
+    await expectYes(user)
+    await witness.expectCallsAcrossRestart()
+    expect(await payments.payAll()).toBe(charged)
+  },
+)
+
+it('keeps all state if the logs are swapped after an allowed restart', async () => {
+  const { cluster, witness, ...user } = await startAudited({ nodes: 1 })
+  await witness.expectCallsAcrossRestart()
+  await assignLogs(cluster, 1, 0)
+  await user.waitForCaches('partition_table')
+  const { nextSteps } = await expectBan(user, 'consistency/metadata-not-edited')
+  expect(stepsText(nextSteps)).not.toContain('restatectl')
+  await assignLogs(cluster, 0, 1)
+  await user.waitForCaches('partition_table')
+  await expectYes(user)
+  await witness.expectCallsAcrossRestart()
+})
+
 it('keeps all state after the partition table was replaced under the same version', async () => {
   const { cluster, witness, ...user } = await startAudited({ nodes: 1 }, { partitions: 2 })
   const good = (await cluster.getMetadata('partition_table')) ?? expect.unreachable()

@@ -90,6 +90,8 @@ export const acme = definePlugin('acme', [
 
 export interface Reason {
   readonly damaged: () => ClusterBuilder
+  /** What the history has a run of. Default: `cluster()`. */
+  readonly audited?: () => ClusterBuilder
   /** Whether `check` and `status` see it, which read neither the history nor the caches of the nodes. */
   readonly isHidden?: true
 }
@@ -97,7 +99,7 @@ export interface Reason {
 const seen = (damaged: Reason['damaged']): Reason => ({ damaged })
 const hidden = (damaged: Reason['damaged']): Reason => ({ damaged, isHidden: true })
 
-/** A cluster for each message that forbids restarts. The history has a run of `cluster()`. */
+/** A cluster for each message that forbids restarts. */
 export const reasons: Readonly<Record<string, Reason>> = {
   'health/metadata-path identity-differs': seen(() =>
     all.reduce((own, node) => own.lose(facts.linearizableRead, node, 'RP4009'), cluster()),
@@ -119,6 +121,10 @@ export const reasons: Readonly<Record<string, Reason>> = {
     stored(cluster(), 'pp_epoch_0', { version: 3 }),
   ),
   'consistency/features-kept features-lost': hidden(() => register({ features: [] })),
+  'consistency/features-kept features-added': {
+    ...hidden(cluster),
+    audited: () => register({ features: [] }),
+  },
   'consistency/generation-current register-behind': seen(() =>
     idents(cluster(), () => ({ nodeId: { id: 2, generation: 4 } }), ['N2']),
   ),

@@ -55,31 +55,35 @@ it('has a cluster for each message that forbids restarts', async () => {
   expect(Object.keys(reasons).toSorted()).toEqual(names.toSorted())
 })
 
-it.each(Object.entries(reasons))('every command obeys %s', async (name, { damaged, isHidden }) => {
-  const { config } = await record(cluster())
-  const commands = createCommands(damaged(), config)
-  const { gate, codes } = await askAll(commands)
-  expect(codes).toEqual(refused)
-  const bans = gate.findings.filter(({ keepNodesRunning }) => keepNodesRunning)
-  expect(bans.map(({ check, message }) => `${check} ${message}`)).toContain(name)
+it.each(Object.entries(reasons))(
+  'every command obeys %s',
+  async (name, { damaged, isHidden, audited = cluster }) => {
+    const { config } = await record(audited())
+    const commands = createCommands(damaged(), config)
+    const { gate, codes } = await askAll(commands)
+    expect(codes).toEqual(refused)
+    const bans = gate.findings.filter(({ keepNodesRunning }) => keepNodesRunning)
+    expect(bans.map(({ check, message }) => `${check} ${message}`)).toContain(name)
 
-  // With a node that hangs, the usual advice is a restart.
-  const hanging = createCommands(damaged().down('N3', 'RP3001'), config)
-  for (const report of [await hanging.check('default'), await hanging.status()]) {
-    const asksFirst = report.cluster.lifecycle.nextSteps[0]?.command === 'restate-preflight can-i restart N3'
-    const warns = report.cluster.impact.warning !== undefined
-    expect(asksFirst || warns).toBe(true)
-    if (warns) expect(JSON.stringify(report)).not.toMatch(/restart restate-server|Restart it if/i)
-  }
-  expect(await hanging.canI('restart', 'N3')).toMatchObject({ rule: 'node-may-not-start-again' })
+    // With a node that hangs, the usual advice is a restart.
+    const hanging = createCommands(damaged().down('N3', 'RP3001'), config)
+    for (const report of [await hanging.check('default'), await hanging.status()]) {
+      const asksFirst =
+        report.cluster.lifecycle.nextSteps[0]?.command === 'restate-preflight can-i restart N3'
+      const warns = report.cluster.impact.warning !== undefined
+      expect(asksFirst || warns).toBe(true)
+      if (warns) expect(JSON.stringify(report)).not.toMatch(/restart restate-server|Restart it if/i)
+    }
+    expect(await hanging.canI('restart', 'N3')).toMatchObject({ rule: 'node-may-not-start-again' })
 
-  const { warning } = (await commands.check('default')).cluster.impact
-  expect(warning === undefined).toBe(isHidden === true)
-  expect((await commands.check('audit', true)).cluster.impact.warning).toMatch(/^Do not restart any node/)
-})
+    const { warning } = (await commands.check('default')).cluster.impact
+    expect(warning === undefined).toBe(isHidden === true)
+    expect((await commands.check('audit', true)).cluster.impact.warning).toMatch(/^Do not restart any node/)
+  },
+)
 
-const restarted = (builder: ClusterBuilder, nodes?: string[]) =>
-  idents(builder, () => ({ ageSeconds: 600 }), nodes)
+const restarted = (builder: ClusterBuilder, nodes?: string[], ageSeconds = 600) =>
+  idents(builder, () => ({ ageSeconds }), nodes)
 
 const monthsAgo = (builder: ClusterBuilder): Snapshot =>
   JSON.parse(JSON.stringify(builder.build()).replaceAll('"2026-01-01T', '"2025-10-01T')) as Snapshot
@@ -191,11 +195,31 @@ describe('a ban from the history', () => {
     const lost = (...nodes: string[]) => restarted(register({ features: [] }), nodes)
     const { config } = await record(cluster(), lost('N1'), lost('N1', 'N2'))
     expect((await askAll(createCommands(lost('N1', 'N2'), config))).codes).toEqual(refused)
-    const commands = createCommands(lost('N1', 'N2', 'N3'), config)
+    const commands = createCommands(restarted(lost(), ['N1', 'N2', 'N3'], 300), config)
     expect((await askAll(commands)).codes).toEqual(allowed)
     const { findings } = await commands.check('audit', true)
     expect(findings[0]).toMatchObject({ message: 'features-lost', severity: 'critical' })
     expect(JSON.stringify(findings)).not.toMatch(/Do not restart|keepNodesRunning/)
+  })
+
+  it.each([
+    ['consistency/features-kept', () => register({ features: [] })],
+    ['consistency/metadata-not-edited', swappedLogs],
+  ])('of %s ends with one accepted restart if all nodes had started before', async (check, damaged) => {
+    const { config } = await record(cluster())
+    const commands = createCommands(restarted(damaged()), config)
+    const { codes, answer } = await askAll(commands)
+    expect(codes).toEqual(refused)
+    expect(answer.nextSteps.flatMap(({ command }) => command ?? [])).toEqual([
+      `restate-preflight explain ${check}`,
+      'restate-preflight check audit --record',
+      `restate-preflight plan rolling-restart --accept check:${check}`,
+    ])
+    await commands.check('audit', true)
+    expect((await askAll(commands)).codes).toEqual(refused)
+    expect((await askAll(createCommands(restarted(damaged(), undefined, 300), config))).codes).toEqual(
+      allowed,
+    )
   })
 
   it.each([

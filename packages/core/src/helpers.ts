@@ -54,6 +54,7 @@ export {
 export { findSnapshotsAhead, type LogFacts } from './cluster/snapshots-ahead.ts'
 export { changeText } from './model/change.ts'
 export { changesOfEdit } from './metadata/edits.ts'
+export { compareFeatures } from './metadata/feature-sighting.ts'
 export { cachedKeys, cachedVersion, isCachedKey } from './metadata/places.ts'
 export { defaultOutageLimit } from './calls/judge/limits.ts'
 export { handlerHistory, isUsualPolling } from './calls/history.ts'

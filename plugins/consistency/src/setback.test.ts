@@ -42,7 +42,9 @@ describe('after all nodes have started', () => {
 
   it('a lower epoch is a loss, also after a run that could not decode it', () => {
     const lower = () => aged(epoch(9, '8'), 60)
-    expect(compare(epoch(8, '9'), lower().lose(facts.epoch, '0'), lower())?.setbacks).toHaveLength(1)
+    expect(
+      compare(epoch(8, '9'), epoch(9, '8'), lower().lose(facts.epoch, '0'), lower())?.setbacks,
+    ).toHaveLength(1)
   })
 
   it.for([facts.logs, facts.nodesConfiguration])('an edit stays while $id cannot be read', (fact) => {

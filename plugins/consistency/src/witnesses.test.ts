@@ -12,11 +12,15 @@ const all = ['N1', 'N2', 'N3']
 const good = withChain(10, segment(0, 1), segment(1, 10))
 const older = () => withChain(11, segment(0, 1))
 
-/** What the findings print: `ban and write`, `ban` or `neither`. */
+/** What the findings print: `ban and write`, `ban`, `doubt` or `neither`. */
 const adviceIn = (snapshot: Snapshot) =>
   findingsIn(metadataNotEdited, snapshot)
     .map(({ texts: { keepNodesRunning, fix = [] } }) => {
-      const parts = [keepNodesRunning && 'ban', fix.some((step) => draftOf(step).writes) && 'write']
+      const isInDoubt = JSON.stringify(fix).includes('--accept')
+      const parts = [
+        keepNodesRunning && (isInDoubt ? 'doubt' : 'ban'),
+        fix.some((step) => draftOf(step).writes) && 'write',
+      ]
       return parts.filter(Boolean).join(' and ') || 'neither'
     })
     .join()
@@ -88,16 +92,16 @@ it.each([
   ],
   ['one node may hang', hidden(aged(older(), 60), null), 'ban'],
   ['a node out of reach still runs', hidden(aged(older(), 60), 3_600), 'ban'],
-  ['a node out of reach has started too', hidden(aged(older(), 60), 60), 'neither'],
-  ['all nodes have started', readAfter(600, aged(older(), 60)), 'neither'],
-  ['all have started, and are older than before', readAfter(day, aged(older(), 7_200)), 'neither'],
-  ['all have started, and the clocks went back', readAfter(-day, aged(older(), 60)), 'neither'],
+  ['a node out of reach has started too', hidden(aged(older(), 60), 60), 'doubt'],
+  ['all nodes have started', readAfter(600, aged(older(), 60)), 'doubt'],
+  ['all have started, and are older than before', readAfter(day, aged(older(), 7_200)), 'doubt'],
+  ['all have started, and the clocks went back', readAfter(-day, aged(older(), 60)), 'doubt'],
   [
     'all have started, whatever the log servers have',
     withRecords(aged(older(), 60), { segment: 1 }),
-    'neither',
+    'doubt',
   ],
-  ['a copy answers that has run for longer', elsewhere(aged(older(), 7_200)), 'neither'],
+  ['a copy answers that has run for longer', elsewhere(aged(older(), 7_200)), 'doubt'],
   ['a copy answers that has started in the same second', elsewhere(older()), 'ban'],
 ])('advises about a lost segment if %s', (_, later, advice) => {
   expect(adviceIn(runs(good, later))).toBe(advice)
@@ -109,14 +113,41 @@ it('withdraws the repair of a table after the first start, and the ban after the
   expect(advice).toEqual(['ban and write', 'ban', 'ban', 'neither'])
 })
 
+it('ends a ban only with processes that have started after a run saw the edit', () => {
+  const ages = [600, 600, 60].map((seconds) => aged(older(), seconds))
+  const advice = [1, 2, 3].map((count) => adviceIn(runs(good, ...ages.slice(0, count))))
+  expect(advice).toEqual(['doubt', 'doubt', 'neither'])
+})
+
+it('keeps a ban for a node that hung when the edit was first seen, until it has started again', () => {
+  const hung = () => hidden(aged(older(), 600), null)
+  const awake = () => aged(aged(older(), 60), 600, ['N3'])
+  const started = awake().change(
+    facts.ident,
+    (ident) => ({ ...ident, nodeId: { id: 3, generation: 2 } }),
+    'N3',
+  )
+  expect(adviceIn(runs(good, hung(), awake()))).toBe('doubt')
+  expect(adviceIn(runs(good, hung(), awake(), started))).toBe('neither')
+})
+
+it('takes an edit for a restore if all nodes have started, and another key has a lower version', () => {
+  const lower = aged(older(), 60).change(
+    facts.stored,
+    (stored) => stored && { ...stored, version: 1, bodyVersion: 1 },
+    'nodes_config',
+  )
+  expect(adviceIn(runs(good, lower))).toBe('neither')
+})
+
 it('does not take the processes of a run that could not read the value for its witnesses', () => {
   const starting = aged(older(), 60).lose(facts.logs, 'cluster', 'RP4011')
-  expect(adviceIn(runs(good, starting, aged(older(), 60)))).toBe('neither')
+  expect(adviceIn(runs(good, starting, aged(older(), 60)))).toBe('doubt')
 })
 
 it('compares anew after a restore, but prints no write that day', () => {
   const edited = aged(withChain(12, segment(0, 2)), 60)
-  expect(adviceIn(runs(good, aged(older(), 60), edited))).toBe('neither,ban')
+  expect(adviceIn(runs(good, older(), aged(older(), 60), edited))).toBe('neither,ban')
 })
 
 it('reports an edit that 0.1.6 has recorded with both values, until all nodes have started', () => {
@@ -136,12 +167,12 @@ it('reports an edit that 0.1.6 has recorded with both values, until all nodes ha
   expect(adviceIn(runs(recorded, unseen, edited()))).toBe('ban')
 })
 
-it('recognizes a restore if only one of the runs has read the wrong clocks of the nodes', () => {
+it('recognizes new processes if only one of the runs has read the wrong clocks of the nodes', () => {
   const before = () => withChain(10, segment(0, 1), segment(1, 10))
   const restored = () => aged(older(), 7_200)
   const readFirst = runs(nodeClocksAhead(before(), day), readAfter(day, withoutClocks(restored())))
   const readLast = runs(withoutClocks(before()), readAfter(day, nodeClocksAhead(restored(), -day)))
-  expect([readFirst, readLast].map(adviceIn)).toEqual(['neither', 'neither'])
+  expect([readFirst, readLast].map(adviceIn)).toEqual(['doubt', 'doubt'])
 })
 
 it('keeps the repair after a run that has read neither a node nor the list of nodes', () => {

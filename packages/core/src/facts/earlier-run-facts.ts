@@ -61,6 +61,8 @@ export interface MetadataEdit {
   readonly good: TypedMetadata
   /** The processes that ran with `good`; missing in snapshots of older versions. */
   readonly witnesses?: Witnesses | undefined
+  /** The processes that ran when the edit was first seen. Each may be older than the edit. Missing in snapshots of older versions. */
+  readonly noticed?: Witnesses | undefined
   /** Earlier edits that `good` still contains, and that were undone since. Their repair is not a part of this edit. */
   readonly undone?: readonly Pick<MetadataEdit, 'version' | 'good'>[]
 }
@@ -163,10 +165,20 @@ export interface EarlierMetadata {
   readonly deployments?: readonly Pick<Deployment, 'id' | 'address' | 'services'>[] | undefined
   /** All features that `nodes_config` has had; null if it never contained a list of features. */
   readonly features: readonly string[] | null
-  /** The processes that last ran with all of these features; missing in snapshots of older versions. */
-  readonly featureSighting?: { readonly witnesses: Witnesses } | undefined
+  /** The features that running nodes may have started with; missing in snapshots of older versions. */
+  readonly featureSighting?: FeatureSighting | undefined
   /** The policies of partitions, by partition ID. */
   readonly policies: { readonly [partition: string]: PartitionPolicies }
+}
+
+/** A list of features, which nodes only read when they start. */
+export interface FeatureSighting {
+  /** Missing in snapshots of older versions, in which it is the same as `EarlierMetadata.features`. */
+  readonly features?: readonly string[]
+  /** The processes that last ran while `nodes_config` had this list. */
+  readonly witnesses: Witnesses
+  /** The list that has replaced it, and the processes that ran when that list was first seen. */
+  readonly change?: { readonly features: readonly string[]; readonly noticed: Witnesses } | undefined
 }
 
 /** Settings of operators for a partition; null if not set. */

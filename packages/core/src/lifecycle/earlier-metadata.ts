@@ -1,6 +1,7 @@
 import type { EarlierMetadata, PartitionPolicies } from '../facts/earlier-run-facts.ts'
 import { facts } from '../facts/facts.ts'
 import { isComparedKey, valuesByKey } from '../metadata/edits.ts'
+import { compareFeatures, updateFeatureSighting } from '../metadata/feature-sighting.ts'
 import { cachedKeys } from '../metadata/places.ts'
 import { witnessesOf } from '../metadata/witnesses.ts'
 import type { Instant } from '../model/index.ts'
@@ -16,6 +17,9 @@ export const earlierMetadataOf = (
   before: EarlierMetadata | undefined,
 ): EarlierMetadata => {
   const features = valueOf(snapshot, facts.nodesConfiguration)?.features ?? null
+  const featureSighting = updateFeatureSighting(before, snapshot)
+  // Otherwise, the removal of an added feature would look like a loss.
+  const { added } = compareFeatures(featureSighting?.features ?? [], features ?? [])
   const stored = storedVersions(snapshot)
   const versions = highest(before?.versions ?? {}, stored)
   const firstSeenAt: Record<string, Instant> = {}
@@ -28,8 +32,8 @@ export const earlierMetadataOf = (
     sightings: updateSightings(before?.sightings ?? [], snapshot, { stored, versions }),
     firstSeenAt,
     deployments: keepDeployments(before, snapshot, stored),
-    features: union(before?.features ?? null, features),
-    featureSighting: updateFeatureSighting(before, snapshot),
+    features: union(before?.features ?? null, features && features.filter((one) => !added.includes(one))),
+    featureSighting,
     policies: { ...before?.policies, ...policiesOf(snapshot) },
   }
 }
@@ -81,19 +85,6 @@ const updateSightings = (
     },
   ]
   return sightings.filter((one) => one.keys.length > 0 && one.witnesses.processes.length > 0)
-}
-
-/** Nodes read the features when they start, so the processes that have started since a loss never had them. */
-const updateFeatureSighting = (
-  before: EarlierMetadata | undefined,
-  snapshot: Snapshot,
-): EarlierMetadata['featureSighting'] => {
-  const configuration = valueOf(snapshot, facts.nodesConfiguration)
-  const witnesses = witnessesOf(snapshot)
-  if (configuration === undefined || witnesses.processes.length === 0) return before?.featureSighting
-  const hasAll = (before?.features ?? []).every((feature) => configuration.features?.includes(feature))
-  if (hasAll) return { witnesses }
-  return before?.featureSighting ?? { witnesses: { ...witnesses, areAssumed: true } }
 }
 
 /** Uses the version in the value, like the nodes do. The envelope of a damaged value can contain any version. */

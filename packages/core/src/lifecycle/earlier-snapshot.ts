@@ -14,6 +14,7 @@ import { dropExpired, passOnLoss } from '../metadata/reported-losses.ts'
 import { followSubscriptions } from './subscription-progress.ts'
 import { stageReached } from './transition.ts'
 import { editsUntil } from '../metadata/edits.ts'
+import { noteStarts } from '../metadata/feature-sighting.ts'
 import { recentTerms } from '../members/elections.ts'
 import { termReadingOf } from '../members/weakness.ts'
 import { withSetbacks } from '../metadata/setbacks.ts'
@@ -109,9 +110,7 @@ const withStarts = (summary: EarlierSnapshot, snapshot: Snapshot): EarlierSnapsh
     ...one,
     witnesses: witnessesAt(one.witnesses, snapshot),
   }))
-  const featureSighting = metadata.featureSighting && {
-    witnesses: witnessesAt(metadata.featureSighting.witnesses, snapshot),
-  }
+  const featureSighting = metadata.featureSighting && noteStarts(metadata.featureSighting, snapshot)
   return { ...summary, metadata: { ...metadata, sightings, featureSighting } }
 }
 

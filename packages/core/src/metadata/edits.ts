@@ -11,7 +11,7 @@ import { type Recording, type Snapshot, valueOf, valuesOf } from '../snapshot/sn
 import type { MetadataChange } from '../model/change.ts'
 import type { NameOf } from '../words/words.ts'
 import { impossibleChanges } from './diff/impossible-changes.ts'
-import { witnessesAt, witnessesOf } from './witnesses.ts'
+import { listPossibleWitnesses, witnessesAt, witnessesOf } from './witnesses.ts'
 
 /** Each edit keeps a whole value, so only the first edit of a key and this many recent ones are kept. */
 const maxLaterEdits = 3
@@ -35,12 +35,13 @@ export const editsUntil = (
   const before = valuesByKey(earlier)
   const byKey = Map.groupBy(known, ({ key }) => key)
   const witnesses = witnessesByKey(metadata)
+  const noticed = listPossibleWitnesses(snapshot)
   for (const [key, now] of valuesByKey(snapshot)) {
     const edits = byKey.get(key) ?? []
     const good = before.get(key)
     const isUnchanged = good?.value.version === now.value.version && hasSameDigest(key, earlier, snapshot)
     if (good !== undefined && !isUnchanged)
-      edits.push({ key, version: now.value.version, good, witnesses: witnesses.get(key) })
+      edits.push({ key, version: now.value.version, good, witnesses: witnesses.get(key), noticed })
     const open = withoutUndone(edits, now)
     byKey.set(key, [...open.slice(0, 1), ...open.slice(1).slice(-maxLaterEdits)])
   }
@@ -71,7 +72,8 @@ const withWitnesses = (edit: MetadataEdit, snapshot: Snapshot, earlier: Snapshot
   let { witnesses } = edit
   if (!witnesses?.processes.length) witnesses = { ...witnessesOf(earlier), areAssumed: true }
   if (witnesses.processes.length === 0) witnesses = { ...witnessesOf(snapshot), areAssumed: true }
-  return { ...edit, witnesses: witnessesAt(witnesses, snapshot) }
+  const noticed = edit.noticed?.processes.length ? edit.noticed : listPossibleWitnesses(earlier)
+  return { ...edit, witnesses: witnessesAt(witnesses, snapshot), noticed: witnessesAt(noticed, snapshot) }
 }
 
 /** A repair is a change that Restate never makes, too. It is excused in later edits, but only in the fields that it has repaired. */

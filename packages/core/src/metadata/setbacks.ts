@@ -1,10 +1,16 @@
 /**
- * Once all nodes have started again, no memory is left to protect, and an edit cannot be told from a restored backup. What was lost is then
- * noted once, and comparisons start anew.
+ * Once all nodes have started with a loss, no memory is left to protect. What was lost is then noted once, and comparisons start anew. A node
+ * is only known to have started with an edit if a run saw that edit before. Lower versions show a restore, which starts all nodes.
  * @packageDocumentation
  */
 
-import type { EarlierMetadata, EarlierSnapshot, Setback, Witnesses } from '../facts/earlier-run-facts.ts'
+import type {
+  EarlierMetadata,
+  EarlierSnapshot,
+  MetadataEdit,
+  Setback,
+  Witnesses,
+} from '../facts/earlier-run-facts.ts'
 import { facts } from '../facts/facts.ts'
 import { dropExpired, passOnLoss } from './reported-losses.ts'
 import { parseEpochKey } from '../model/index.ts'
@@ -42,7 +48,12 @@ export const withSetbacks = (
   const fallen = allFallen.filter(haveEnded)
   const fallenKeys = new Set(fallen.map(({ key }) => key))
   const values = valuesByKey(snapshot)
-  const ended = edits.filter(haveEnded).flatMap((edit) => {
+  const isOver = (edit: MetadataEdit): boolean => {
+    if (edit.noticed?.started === 'all') return true
+    const isRestore = fallen.length > 0 || edit.version < edit.good.value.version
+    return isRestore && haveEnded(edit)
+  }
+  const ended = edits.filter(isOver).flatMap((edit) => {
     const now = values.get(edit.key)
     // A value from the cache of a node may only be outdated.
     const isStored =

@@ -22,6 +22,20 @@ export const witnessesOf = (snapshot: Snapshot): Witnesses => ({
   started: 'none',
 })
 
+/** The processes that may be older than the damage in a snapshot. A node that hangs counts with its registered generation. */
+export const listPossibleWitnesses = (snapshot: Snapshot): Witnesses => {
+  const witnesses = witnessesOf(snapshot)
+  const processes = [...witnesses.processes]
+  const startedMs = Date.parse(snapshot.takenAt)
+  for (const { id, address, currentGeneration } of valueOf(snapshot, facts.nodesConfiguration)?.nodes ?? []) {
+    const node = nodeKey(id)
+    if (findProcesses(snapshot).has(node) || !mayHaveProcess(node, snapshot)) continue
+    const { generation } = currentGeneration
+    processes.push({ node, generation, address, ageSeconds: 0, startedMs, aheadMs: null })
+  }
+  return { ...witnesses, processes }
+}
+
 /** The same witnesses, with the nodes that have started up to a later snapshot. */
 export const witnessesAt = (witnesses: Witnesses, snapshot: Snapshot): Witnesses => ({
   ...witnesses,

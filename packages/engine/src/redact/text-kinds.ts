@@ -79,6 +79,7 @@ const kinds: Readonly<Record<string, TextKind>> = {
   state: 'keep',
   reached: 'keep',
   'witnesses.started': 'keep',
+  'noticed.started': 'keep',
   'changes.what': 'keep',
   code: 'keep',
   kind: 'keep',

@@ -1,10 +1,15 @@
 import { facts } from '@restate-preflight/core'
-import { earlierSnapshotOf } from '@restate-preflight/core/host'
-import { clusterBuilder, testTime, unprovisionedBuilder } from '@restate-preflight/testkit'
+import {
+  type ClusterBuilder,
+  clusterBuilder,
+  testTime,
+  unprovisionedBuilder,
+} from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { after, registered } from '../../../test/compared.ts'
 import { findingsIn } from '../../../test/re-check.ts'
+import { aged, runs } from '../../../test/runs.ts'
 import { featuresKept } from './features-kept.ts'
 
 const before16 = { 1: '1.6.2', 2: '1.6.2', 3: '1.6.2' }
@@ -60,6 +65,17 @@ checkTester(featuresKept, {
       ],
     },
     {
+      name: 'a feature that was added later',
+      snapshot: runs(registered(clusterBuilder(), { features: [] }), clusterBuilder()),
+      findings: [
+        {
+          message: 'features-added',
+          targets: ['cluster'],
+          data: { added: ['controlled-idempotent-sharding'], before: [] },
+        },
+      ],
+    },
+    {
       name: 'features that old servers are about to drop',
       snapshot: registered(clusterBuilder(), {}, { 1: null, 3: '1.6.1' }),
       findings: [
@@ -87,20 +103,56 @@ checkTester(featuresKept, {
   skipped: [{ name: 'a cluster that is not provisioned', snapshot: unprovisionedBuilder() }],
 })
 
-it.each([
-  ['some', true],
-  ['all', false],
-] as const)(
-  'forbids restarts after %s nodes have started without the lost features: %s',
-  (started, isForbidden) => {
-    const metadata = earlierSnapshotOf(clusterBuilder().build()).metadata ?? expect.unreachable()
-    const sighting = metadata.featureSighting ?? expect.unreachable()
-    const featureSighting = { witnesses: { ...sighting.witnesses, started } }
-    const lost = after(clusterBuilder(), registered(clusterBuilder(), { features: [] }), {
-      metadata: { ...metadata, featureSighting },
+const sharded = () => clusterBuilder()
+const plain = () => registered(clusterBuilder(), { features: [] })
+const old = () => registered(clusterBuilder(), { features: null })
+
+/** The message, and what it does about restarts. */
+const describeFindings = (...all: readonly ClusterBuilder[]): string =>
+  findingsIn(featuresKept, runs(...all))
+    .map(({ message, texts: { keepNodesRunning, fix } }) => {
+      if (keepNodesRunning !== true) return message
+      return `${message} ${JSON.stringify(fix).includes('--accept') ? 'doubt' : 'ban'}`
     })
-    expect(
-      findingsIn(featuresKept, lost.build()).map(({ texts }) => texts.keepNodesRunning === true),
-    ).toEqual([isForbidden])
-  },
-)
+    .join()
+
+describe.each([
+  ['features-lost', sharded, plain, 'features-lost'],
+  ['features-added', plain, sharded, ''],
+])('%s', (message, good, changed, atEnd) => {
+  it.for<readonly [string, readonly ClusterBuilder[], string]>([
+    ['no node has started', [changed()], `${message} ban`],
+    ['later runs see it too', [changed(), changed(), changed()], `${message} ban`],
+    ['some nodes have started', [changed(), aged(changed(), 60, ['N1', 'N2'])], `${message} ban`],
+    ['all have started before a run saw it', [aged(changed(), 600)], `${message} doubt`],
+    ['a run saw it after that', [aged(changed(), 600), aged(changed(), 600)], `${message} doubt`],
+    ['all have started after a run saw it', [changed(), aged(changed(), 60)], atEnd],
+    ['all have started once more', [aged(changed(), 600), aged(changed(), 60), aged(changed(), 60)], atEnd],
+    [
+      'one node has started before a run saw it, and the others after',
+      [aged(changed(), 600, ['N1']), aged(aged(changed(), 60), 600, ['N1'])],
+      `${message} doubt`,
+    ],
+    ['it was undone', [changed(), good(), good()], ''],
+    ['it was undone before all nodes started', [changed(), aged(good(), 60)], ''],
+  ])('if %s', ([, later, expected]) => {
+    expect(describeFindings(good(), ...later)).toBe(expected)
+  })
+})
+
+it('forbids restarts if features come back after all nodes have started without them', () => {
+  expect(describeFindings(sharded(), plain(), aged(plain(), 60), aged(sharded(), 60))).toBe(
+    'features-added ban',
+  )
+})
+
+it('finds an added feature in a cluster that was provisioned by 1.6', () => {
+  expect(describeFindings(old(), old(), sharded())).toBe('features-added ban')
+})
+
+it('takes neither the first list that is read nor an unknown feature for an addition', () => {
+  expect(describeFindings(sharded().lose(facts.nodesConfiguration), sharded(), sharded())).toBe('')
+  expect(describeFindings(plain(), registered(clusterBuilder(), { features: ['of-a-later-restate'] }))).toBe(
+    '',
+  )
+})

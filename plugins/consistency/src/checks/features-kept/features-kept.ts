@@ -1,9 +1,14 @@
 import { clusterSubject, defineCheck, facts, preflight } from '@restate-preflight/core'
+import { compareFeatures } from '@restate-preflight/core/helpers'
 import { describeServers, nodesWithout, nodeTargets } from '../../older-servers.ts'
 import { isOtherCluster } from '../../other-cluster.ts'
 import { keepRunning } from '../../repairs.ts'
+import { stepsForUnknownOrder } from '../../unknown-order.ts'
 
 const id = 'consistency/features-kept'
+
+const impact =
+  'Features are set when a cluster is provisioned, and decide, for example, how calls are spread over partitions. Nodes read them when they start, so nodes that start now work differently from the ones that run.'
 
 const afterAllRestarts = {
   text: 'No running node has the features any more, so a restart changes nothing. To decide whether to keep it that way:',
@@ -24,12 +29,24 @@ export const featuresKept = defineCheck({
       summary: 'The cluster has lost the {lost|feature|features} {lost}',
       details:
         'nodes_config version {version} has these features: {after}. At {earlierAt}, it had {before}. Registered servers that drop features: {servers}.',
-      impact:
-        'Features are set when a cluster is provisioned, and decide, for example, how calls are spread over partitions. Nodes read them when they start, so nodes that start now work differently from the ones that run.',
+      impact,
       fix: [
         keepRunning,
         {
           text: 'Put the features back. For the command, and what to do about the nodes that have started since {earlierAt}:',
+          command: preflight('explain', id),
+        },
+      ],
+    },
+    'features-added': {
+      keepNodesRunning: true,
+      summary: 'The {added|feature|features} {added} {added|was|were} added to a running cluster',
+      details: 'nodes_config version {version} has these features: {after}. At {earlierAt}, it had {before}.',
+      impact,
+      fix: [
+        keepRunning,
+        {
+          text: 'Remove what was added. For the command, and what to do about the nodes that have started since {earlierAt}:',
           command: preflight('explain', id),
         },
       ],
@@ -71,13 +88,21 @@ export const featuresKept = defineCheck({
     const data = { version: register.version, after: features, servers: describeServers(older, nameOf) }
     const targets = [target, ...nodeTargets(older)]
     if (earlier !== undefined && !isOtherCluster(earlier, register.clusterFingerprint)) {
+      const sighting = earlier.metadata?.featureSighting
       const before = earlier.metadata?.features ?? []
-      const lost = before.filter((feature) => !features.includes(feature))
+      const inMemory = sighting?.features ?? before
+      const change = compareFeatures(inMemory, features)
+      const { lost } = compareFeatures(before, features)
+      const earlierAt = sighting?.witnesses.seenAt ?? earlier.takenAt
+      const advice = sighting?.witnesses.started === 'all' ? { fix: stepsForUnknownOrder(id) } : {}
+      // Without a sighting, no earlier run has read nodes_config.
+      if (change.added.length > 0 && sighting !== undefined)
+        return report('features-added', { ...data, added: change.added, before: inMemory, earlierAt }, advice)
       if (lost.length > 0) {
-        const compared = { ...data, lost, before, earlierAt: earlier.takenAt }
         const details = { targets, magnitude: lost.length }
-        if (earlier.metadata?.featureSighting?.witnesses.started !== 'all')
-          return report('features-lost', compared, details)
+        if (change.lost.length > 0)
+          return report('features-lost', { ...data, lost, before, earlierAt }, { ...details, ...advice })
+        const compared = { ...data, lost, before, earlierAt: earlier.takenAt }
         return report('features-lost', compared, { ...details, allowsRestarts: true, fix: afterAllRestarts })
       }
     }

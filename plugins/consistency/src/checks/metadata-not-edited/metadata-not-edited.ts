@@ -12,6 +12,7 @@ import { newerVersionIn } from '../../newer-servers.ts'
 import { checkAgain, correctByHand, keepRunning, patchStep } from '../../repairs.ts'
 import { undoPatch } from './undo.ts'
 import { describeSetback, stepsToAccept, wentBack } from '../../setback.ts'
+import { stepsForUnknownOrder } from '../../unknown-order.ts'
 
 const id = 'consistency/metadata-not-edited'
 const maxChanges = 4
@@ -138,6 +139,7 @@ export const metadataNotEdited = defineCheck({
     report('edited', data, {
       ...scope,
       follows: findLiveCauses(edit, now, changes),
+      ...(edit.witnesses?.started === 'all' && { fix: [...stepsForUnknownOrder(id), accept] }),
       ...(patch.length > 0 && { fix: [keepRunning, undo, checkAgain, accept] }),
     })
   },
