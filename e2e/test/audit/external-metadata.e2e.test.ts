@@ -1,11 +1,16 @@
-import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
+import { rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { serveRestarts, startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { followAdvice } from '../../src/advice.ts'
 import { etcd, startEtcd } from '../../src/etcd.ts'
 import { eventually } from '../../src/eventually.ts'
 import { minio, startMinio } from '../../src/minio.ts'
-import { check, preflight, problems, status } from '../../src/preflight.ts'
+import { check, preflight, problems, status, stepsText } from '../../src/preflight.ts'
 import { solve } from '../../src/solve.ts'
 import { stopAfterFailure } from '../../src/stop-after-failure.ts'
+import { startWitness } from '../../src/witness.ts'
+import { type Answer, loseNodes } from '../maintenance/removal.ts'
 
 /** The steps build on each other. */
 const stepsWith = (kind: string, startStore: typeof startEtcd | typeof startMinio) => () => {
@@ -40,7 +45,7 @@ const stepsWith = (kind: string, startStore: typeof startEtcd | typeof startMini
   })
 
   it('passes all checks once it serves', async () => {
-    await cluster.provision()
+    await cluster.provision({ partitions: 4 })
     await cluster.waitUntilServing({ settled: false })
     const report = await check(all())
     expect(problems(report)).toEqual([])
@@ -76,6 +81,58 @@ const stepsWith = (kind: string, startStore: typeof startEtcd | typeof startMini
         },
       ],
     })
+  })
+
+  const epochs = [0, 1, 2, 3].map((id) => `pp_epoch_${id}`)
+  const deleteKeys = async (...keys: readonly string[]): Promise<void> => {
+    for (const key of keys) {
+      if ('bucket' in store) await rm(join(store.bucket, 'metadata', key), { recursive: true })
+      else await cluster.deleteMetadata(key)
+    }
+  }
+  const askToRestart = async (...args: readonly string[]): Promise<Answer> =>
+    JSON.parse((await preflight(['can-i', 'restart', ...args, '-s', all(), '-o', 'json'])).stdout) as Answer
+  /** Writes are withheld while a node has just started. */
+  const repair = (): Promise<string> =>
+    vi.waitFor(async () => {
+      const { nextSteps } = await askToRestart('n1')
+      expect(await followAdvice({ actions: nextSteps })).not.toEqual([])
+      return stepsText(nextSteps)
+    }, eventually)
+
+  it('restarts no node without the leader epochs, and all nodes after their repair', async () => {
+    await using witness = await startWitness(cluster)
+    // Epochs and replica sets get higher versions than Restate would give to new keys.
+    await loseNodes(cluster, 'n3')
+    await witness.expectCalls()
+    await cluster.node('n3').start({ keepsEnv: true })
+    await cluster.waitUntilServing()
+    await deleteKeys(...epochs)
+    expect(await askToRestart('n1')).toMatchObject({
+      consequences: ['check:consistency/partition-has-epoch'],
+    })
+    expect(await shown('status')).not.toMatch(/bootstrapping|never placed/)
+
+    await repair()
+    await using restarts = await serveRestarts(cluster)
+    const rolled = await preflight(['plan', 'rolling-restart', '-s', all(), '--run', restarts.command])
+    expect(rolled.exitCode, rolled.stdout).toBe(0)
+    await witness.expectCalls()
+    expect(cluster.nodes.map(({ running }) => running)).toEqual([true, true, true])
+  })
+
+  it('brings back all keys of an emptied store', async () => {
+    await using witness = await startWitness(cluster)
+    await cluster.waitUntilServing()
+    await deleteKeys(...epochs, 'schema_registry', 'partition_table', 'bifrost_config', 'nodes_config')
+    const screen = await shown('status')
+    expect(screen).toContain('The metadata store has lost its data')
+    expect(screen).not.toMatch(/no answer|does not answer/)
+
+    expect(await repair()).toContain('This does not bring back pp_epoch_0')
+    expect(await repair()).toContain('--key pp_epoch_3')
+    expect(await askToRestart('n1', '--wait', '2m')).toMatchObject({ answer: 'yes' })
+    await witness.expectCallsAcrossRestart()
   })
 }
 

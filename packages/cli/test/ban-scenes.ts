@@ -152,6 +152,10 @@ export const reasons: Readonly<Record<string, Reason>> = {
     register({ nameLookup: { 'restate-0': 2, 'restate-1': 1, 'restate-2': 3 } }),
   ),
   'consistency/partition-count-matches id-repeated': seen(() => partitions(({ id }) => ({ id: id % 3 }))),
+  'consistency/partition-has-epoch epoch-lost': seen(() => cluster().set(facts.epoch, null, '0')),
+  'consistency/partition-has-log log-lost': seen(() =>
+    cluster().change(facts.logs, (logs) => ({ ...logs, logs: logs.logs.slice(1) })),
+  ),
   'consistency/partition-has-log log-changed': seen(() => firstPartition({ logId: 7 })),
   'consistency/partition-has-log log-shared': seen(() => firstPartition({ logId: 1 })),
   'consistency/same-version-same-body bodies-differ': hidden(() =>

@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
 import type { Segment } from '@restate-preflight/core/model'
-import { clusterBuilder } from '@restate-preflight/testkit'
+import { beforeFirstLeader, clusterBuilder } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { judge } from './judge.ts'
 
@@ -71,7 +71,7 @@ it('forbids no restart for a log that is sealed until its next write', async () 
 })
 
 it('forbids no restart for logs that a new cluster has not created yet', async () => {
-  const young = clusterBuilder().change(facts.logs, (logs) => ({ ...logs, logs: [] }))
+  const young = beforeFirstLeader(clusterBuilder()).change(facts.logs, (logs) => ({ ...logs, logs: [] }))
   const { findings } = await judge(young.build(), { select: ['consistency/partition-has-log'] })
   expect(findings.map(({ message }) => message)).toContain('log-missing')
   expect(findings.filter(({ keepNodesRunning }) => keepNodesRunning)).toEqual([])

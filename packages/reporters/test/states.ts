@@ -1,6 +1,7 @@
 import { facts, type ClusterState } from '@restate-preflight/core'
 import type { Report } from '@restate-preflight/engine'
 import {
+  beforeFirstLeader,
   clusterBuilder,
   unprovisionedBuilder,
   testTime,
@@ -44,7 +45,8 @@ const builders: Readonly<Record<ClusterState, () => ClusterBuilder>> = {
       (view) => ({ ...view, configuration: { version: 0, members: {} }, leader: null, raft: null }),
       'N3',
     ),
-  bootstrapping: () => young(clusterBuilder()).change(facts.logs, (logs) => ({ ...logs, logs: [] })),
+  bootstrapping: () =>
+    young(beforeFirstLeader(clusterBuilder())).change(facts.logs, (logs) => ({ ...logs, logs: [] })),
   'metadata-unavailable': () =>
     clusterBuilder()
       .down('N1')

@@ -3,6 +3,7 @@
  * plugins.
  * @packageDocumentation
  */
+export { beforeFirstLeader } from './before-first-leader.ts'
 export { cachedAt } from './cached-at.ts'
 export type { Case, CheckTable, ExpectedFinding, FindingCase, Input, SkippedCase } from './check-table.ts'
 export { testCheck, type TestRunner } from './check-tester.ts'

@@ -3,6 +3,7 @@ import type { MetadataServerView, RegisteredNode, ReplicaView } from '@restate-p
 import { actionText, lifecycleOf } from '@restate-preflight/core/host'
 import { describe, expect, it } from 'vitest'
 import {
+  beforeFirstLeader,
   addressOf,
   clusterBuilder,
   testTime,
@@ -143,12 +144,22 @@ describe('the state of a cluster', () => {
     [
       'bootstrapping',
       'partitions without logs',
-      young(clusterBuilder()).change(facts.logs, (logs) => ({ ...logs, logs: [] })),
+      young(beforeFirstLeader(clusterBuilder())).change(facts.logs, (logs) => ({ ...logs, logs: [] })),
     ],
     [
       'bootstrapping',
       'partitions without a replica set',
+      young(beforeFirstLeader(clusterBuilder())).set(facts.epoch, null, '0'),
+    ],
+    [
+      'degraded',
+      'an epoch that was lost just after a start',
       young(clusterBuilder()).set(facts.epoch, null, '0'),
+    ],
+    [
+      'degraded',
+      'logs that were lost just after a start',
+      young(clusterBuilder()).change(facts.logs, (logs) => ({ ...logs, logs: [] })),
     ],
     [
       'degraded',

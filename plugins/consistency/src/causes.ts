@@ -64,6 +64,12 @@ export const epochIsLost = (partition: string): Cause => ({
   target: { kind: 'partition', id: partition },
 })
 
+/** The key is a `pp_epoch_N` that does not exist. */
+export const epochIsGone = (key: string): Cause => ({
+  check: 'consistency/partition-has-epoch',
+  target: { kind: 'metadata-key', id: key },
+})
+
 /** A log server lacks the location that the replication needs. */
 export const isNotLocated = ({ id }: { readonly id: number }): Cause => ({
   check: 'consistency/log-servers-located',

@@ -25,6 +25,9 @@ const pinnedToDeadNode = epochOfPartition0(() => ({ leadershipPolicy: { affinity
 const inTwoZones = spread({ zone: 2 }, ['eu.a', 'eu.a', 'eu.b'])
 const unheard = clusterBuilder().set(facts.gossip, { nodes: [{ id: 3, state: 'dead' }] }, 'N1')
 const withLostRegistry = deployed(clusterBuilder(), storedAt(3), { N1: 9, N2: 9, N3: 9 })
+const withLostKeys = epochOfPartition0(() => ({ epoch: '1', leader: null }))
+  .set(facts.epoch, null, '1')
+  .change(facts.logs, (logs) => ({ ...logs, logs: logs.logs.slice(1) }))
 
 const refusal = { path: '$.current', offset: 9, reason: 'the field context is missing' }
 const damaged = withChain(9, segment(0, 7))
@@ -42,6 +45,7 @@ pluginTester(plugin, {
   snapshots: [
     edited,
     withLostRegistry.build(),
+    withLostKeys.build(),
     ...[duringUpgrade, ofVersion17, withoutConnection, pinnedToDeadNode, inTwoZones, unheard].map((builder) =>
       builder.build(),
     ),

@@ -12,7 +12,8 @@ const splits: Readonly<Record<string, readonly string[]>> = {
   'health/nodes-stay-up:restarts': ['frequent-restarts'],
   // A waiver from the first hour also covers the rest of the day.
   'health/nodes-stay-up:frequent-restarts': ['restarts'],
-  'consistency/partition-has-log:log-missing': ['log-changed'],
+  'consistency/partition-has-log:log-missing': ['log-changed', 'log-lost'],
+  'consistency/partition-has-epoch:epoch-missing': ['epoch-lost'],
   'health/calls-answered:ingress-silent': ['port-silent'],
   'services/calls-succeed:new-error': ['returned-error', 'loop-stopped'],
   'services/calls-succeed:returned-error': ['loop-stopped'],

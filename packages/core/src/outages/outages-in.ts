@@ -27,7 +27,7 @@ export const outagesIn = (
     ...withoutCluster(state, executesCalls).map((outage) => withCause(outage, snapshot)),
     ...refusedWrites(snapshot),
     ...stalled,
-    ...(state === 'metadata-unavailable' ? [metadataUnreadable] : []),
+    ...(state === 'metadata-unavailable' ? [describeUnreadableStore(snapshot)] : []),
     ...missingIngress(snapshot),
     ...refusals(snapshot),
     ...unansweredProbes(snapshot),
@@ -40,13 +40,19 @@ export const outagesIn = (
 const withoutFalseBlame = (outage: HandlerOutage, snapshot: Snapshot): HandlerOutage =>
   outage.because === 'unmoved' && weaknessIn(snapshot) !== null ? { ...outage, release: null } : outage
 
-const metadataUnreadable: Outage = {
+/** The problem of a store that answers, but no longer has nodes_config. */
+export const storeIsEmpty = 'the metadata store has lost its data'
+
+const describeUnreadableStore = (snapshot: Snapshot): Outage => ({
   kind: 'metadata',
   because: 'unreadable',
-  problem: 'the metadata store does not answer',
+  problem:
+    valueOf(snapshot, facts.stored, 'nodes_config') === null
+      ? storeIsEmpty
+      : 'the metadata store does not answer',
   nodes: [],
   partitions: [],
-}
+})
 
 const withoutCluster = (state: ClusterState, executesCalls: boolean): readonly ClusterOutage[] => {
   const outage = (because: ClusterOutage['because'], problem: string): readonly ClusterOutage[] => [

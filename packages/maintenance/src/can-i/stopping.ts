@@ -16,7 +16,7 @@ import {
   workWithout,
 } from '@restate-preflight/core'
 import { isSilent } from '@restate-preflight/core/helpers'
-import { brokenBeside, listNodes, toAction } from '@restate-preflight/core/host'
+import { brokenBeside, listNodes, storeIsEmpty, toAction } from '@restate-preflight/core/host'
 import type { Blocker } from '@restate-preflight/engine/parts'
 import { blockerOf } from './loss-text.ts'
 import { acceptPause, alreadyBroken } from './pause.ts'
@@ -54,16 +54,17 @@ export const componentStops = (situation: Modelled): Judged | null =>
 export const metadataStoreSilent = ({ parts, lifecycle, question }: Modelled): Judged | null => {
   const isRunning = [...question.nodes].some((id) => !isSilent(lifecycle.nodes.get(nodeKey(id))?.state))
   if (lifecycle.state !== 'metadata-unavailable' || !isRunning) return null
-  const isExternal = hasExternalMetadataStore(parts.configuration)
-  const reason = `the metadata store ${isExternal ? 'outside of the cluster ' : ''}does not answer`
+  const isEmpty = lifecycle.outages.some(({ problem }) => problem === storeIsEmpty)
+  const isExternal = !isEmpty && hasExternalMetadataStore(parts.configuration)
+  const reason = isEmpty
+    ? storeIsEmpty
+    : `the metadata store ${isExternal ? 'outside of the cluster ' : ''}does not answer`
   return {
     ...noDetails,
     answer: 'no',
     because: reason,
     blockers: [{ subsystem: 'metadata', reason, count: 1, examples: [] }],
-    notes: [
-      'Until it does, partitions get no new leader, and nodes that restart cannot join the cluster again.',
-    ],
+    notes: ['Meanwhile, partitions get no new leader, and nodes that restart cannot join the cluster again.'],
     nextSteps: [
       isExternal
         ? { text: 'Check whether etcd or the object store is running, and whether the nodes can reach it.' }

@@ -7,7 +7,7 @@ import {
   nodeName,
   type Subsystem,
 } from '@restate-preflight/core'
-import type { Tolerance } from '@restate-preflight/core/host'
+import { storeIsEmpty, type Tolerance } from '@restate-preflight/core/host'
 import {
   type ClusterReport,
   isServiceOutage,
@@ -67,13 +67,14 @@ const metadataLine = (cluster: ClusterReport, outages: readonly OutageReport[]):
         roles.includes('metadata-server') && registered?.metadataServerState === 'member',
     )
     if (partitions === null || !hasExternalMetadataStore({ nodes, hasMovedOut })) return null
-    const isSilent = lifecycle.state === 'metadata-unavailable'
+    const isUnavailable = lifecycle.state === 'metadata-unavailable'
+    const reason = outages.some(({ problem }) => problem === storeIsEmpty) ? 'data lost' : 'no answer'
     return {
       name: 'metadata',
       mark: isOut ? bad : good,
       parts: [
         'stored outside of the cluster',
-        ...(isSilent ? ['no answer'] : isOut ? ['refuses writes'] : []),
+        ...(isUnavailable ? [reason] : isOut ? ['refuses writes'] : []),
       ],
       details: [],
     }

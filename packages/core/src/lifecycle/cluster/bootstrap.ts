@@ -1,3 +1,4 @@
+import { logWithId, replicasIn } from '../../facts/derived.ts'
 import { facts } from '../../facts/facts.ts'
 import { leadersOf } from '../../cluster/leaders.ts'
 import type { Partition } from '../../model/index.ts'
@@ -35,12 +36,23 @@ export const missingParts = (view: ClusterView): readonly Lack[] => {
     ...(unplaced > 0
       ? [
           {
-            because: `${unplaced} of ${partitions.length} partitions have no replica set yet`,
+            because: `${unplaced} of ${partitions.length} partitions have no replica set${hasLostParts(view) ? '' : ' yet'}`,
             waitsFor: `replica sets for ${counted(unplaced, 'partition')}`,
           },
         ]
       : []),
   ]
+}
+
+/** Whether a running replica shows that a missing log or epoch has existed. */
+export const hasLostParts = ({ partitionTable, logs, epochs, adminViews }: ClusterView): boolean => {
+  for (const { id, logId } of partitionTable?.partitions ?? []) {
+    const lacksLog = logs !== undefined && logWithId(logs, String(logId)) === undefined
+    if (!lacksLog && epochs.get(String(id)) !== null) continue
+    const replicas = [...adminViews.values()].flatMap((view) => replicasIn(view, id))
+    if (replicas.some(({ replica }) => BigInt(replica.lastAppliedLsn ?? 0) > 0n)) return true
+  }
+  return false
 }
 
 /** Whether nodes_config has changed recently. During a bootstrap, each joining node changes it. */

@@ -4,7 +4,14 @@ import { counted } from '../../words/words.ts'
 import { secondsSince, type ClusterView } from '../cluster-view.ts'
 import type { ClusterStateDefinition } from '../definition.ts'
 import { wasNotAsked } from '../node-states.ts'
-import { isYoung, leaderlessPartitions, missingParts, wasNeverRestarted, type Lack } from './bootstrap.ts'
+import {
+  hasLostParts,
+  isYoung,
+  leaderlessPartitions,
+  missingParts,
+  wasNeverRestarted,
+  type Lack,
+} from './bootstrap.ts'
 
 /** Probes that are sent up to 2 s after the first replica sets can go unanswered (seen on 1.8.1). A read ends some seconds later. */
 const routingSeconds = 10
@@ -14,7 +21,7 @@ export const bootstrapping: ClusterStateDefinition = {
   state: 'bootstrapping',
   meaning:
     'The cluster is provisioned and its nodes have joined, but some partitions have no log, replica set or leader yet, or do not answer yet.',
-  holds: `nodes_config changed less than 60 s ago, and logs or replica sets are missing, or, while all nodes are serving and no node was ever restarted, partitions have no leader or do not answer within ${routingSeconds} s of the first replica set`,
+  holds: `nodes_config changed less than 60 s ago, and logs or replica sets are missing that no replica has used, or, while all nodes are serving and no node was ever restarted, partitions have no leader or do not answer within ${routingSeconds} s of the first replica set`,
   usualSeconds: [6, 16],
   ends: 'by-itself',
   stage: 2,
@@ -32,7 +39,7 @@ export const bootstrapping: ClusterStateDefinition = {
 
 /** What is still missing during the bootstrap. Empty after the bootstrap: if something is missing later, it was lost. */
 const pendingParts = (view: ClusterView, nodes: NodeStates): readonly Lack[] => {
-  if (!isYoung(view)) return []
+  if (!isYoung(view) || hasLostParts(view)) return []
   const missing = missingParts(view)
   if (missing.length > 0) return missing
   const leaderless = leaderlessPartitions(view).length

@@ -82,7 +82,7 @@ export const metadataUnavailable: ClusterStateDefinition = {
     ...(view.nodes.some((node) => wasNotAsked(view, node))
       ? ['To check the other metadata servers too, remove --single-address.']
       : []),
-    ...(isExternal(view)
+    ...(isExternal(view) && !hasLostData(view)
       ? [
           'Check whether etcd or the object store is running, and whether the nodes can reach it. `metadata-client` in their configuration contains its address.',
         ]

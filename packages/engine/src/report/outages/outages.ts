@@ -1,5 +1,5 @@
 import { facts, hasExternalMetadataStore, type Outage } from '@restate-preflight/core'
-import { type ClusterOutage, isProbed } from '@restate-preflight/core/host'
+import { type ClusterOutage, isProbed, storeIsEmpty } from '@restate-preflight/core/host'
 import type { JudgedCheck } from '../../judge/judged-check.ts'
 import type { Observations } from '../scope/examination.ts'
 import type { ClusterOverview } from '../report.ts'
@@ -67,7 +67,7 @@ const wordingOf = (
     case 'down':
       return { problem, effect: 'All calls over HTTP fail.', nodes }
     case 'unreadable':
-      return withoutMetadata(cluster)
+      return { ...withoutMetadata(cluster), ...(problem === storeIsEmpty && { problem }) }
     case 'unwritable':
       return {
         problem,

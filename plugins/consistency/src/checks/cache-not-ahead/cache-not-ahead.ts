@@ -4,10 +4,11 @@ import {
   defineCheck,
   facts,
   hasExternalMetadataStore,
+  list,
   restatectl,
 } from '@restate-preflight/core'
-import { cachedKeys, cachedVersion } from '@restate-preflight/core/helpers'
-import { codecs } from '@restate-preflight/core/model'
+import { cachedKeys, cachedVersion, firstOf } from '@restate-preflight/core/helpers'
+import { codecs, parseEpochKey } from '@restate-preflight/core/model'
 import { envelopeIsWrong } from '../../causes.ts'
 import { isRegistered, notRegistered } from '../../registered.ts'
 import { agreedVersion, checkAgain, saveRegistry, showKey, writeBack } from '../../repairs.ts'
@@ -70,7 +71,7 @@ export const cacheNotAhead = defineCheck({
     const isExternal = available('register').values().some(hasExternalMetadataStore)
     // Metadata servers crash if nodes_config gets a lower version than they have seen (`kv_memory_storage.rs`), and a repair starts low.
     const writable = ahead.filter(({ key }) => isExternal || key !== 'nodes_config')
-    const repair = writable.flatMap(({ key, cached, stored }): readonly ActionText[] => {
+    const repairKey = ({ key, cached, stored }: (typeof ahead)[number]): readonly ActionText[] => {
       if (isEntryWrong(key, cached)) return []
       if (key === 'schema_registry') {
         // restatectl only writes flexbuffers, and only replaces a value that it can read.
@@ -80,7 +81,13 @@ export const cacheNotAhead = defineCheck({
         if (cachedCodecs.some((codec) => codec !== codecs.flexbuffers)) return []
       }
       return agreedVersion(key, nodes, idents) === null ? [] : [writeBack(key, cached, stored ?? 0)]
-    })
+    }
+    const repairs = new Map(writable.map((one) => [one.key, repairKey(one)]))
+    const repair = [...repairs.values()].flat()
+    const unrepaired = ahead.flatMap(({ key, cached }) =>
+      repairs.get(key)?.length || isEntryWrong(key, cached) ? [] : key,
+    )
+    const leftOut = nameWhatIsLeft(unrepaired, available('stored'))
     for (const { key, cached, stored } of ahead) {
       report(
         'cache-ahead',
@@ -90,9 +97,25 @@ export const cacheNotAhead = defineCheck({
           magnitude: cached - (stored ?? 0),
           follows: isEntryWrong(key, cached) ? [envelopeIsWrong(key)] : [],
           ...(isExternal && { fix: [keepRunning, findCause, showValue] }),
-          ...(repair.length > 0 && { fix: [keepRunning, isRightStore, ...repair, checkAgain] }),
+          ...(repair.length > 0 && { fix: [keepRunning, isRightStore, ...repair, ...leftOut, checkAgain] }),
         },
       )
     }
   },
 })
+
+/** The lost values that the printed commands do not bring back. */
+const nameWhatIsLeft = (
+  unrepaired: readonly string[],
+  stored: ReadonlyMap<string, unknown>,
+): readonly ActionText[] => {
+  const epochs = [...stored].flatMap(([key, value]) =>
+    value === null && parseEpochKey(key) !== null ? key : [],
+  )
+  const steps: ActionText[] = []
+  if (unrepaired.length > 0)
+    steps.push(`No command can write ${list(unrepaired)} back now. Ask the Restate team for help.`)
+  if (epochs.length > 0)
+    steps.push(`This does not bring back ${list(firstOf(epochs, 4))}, whose repair the next check prints.`)
+  return steps
+}

@@ -23,6 +23,11 @@ checkTester(keySpaceCoveredOnce, {
   ],
   finds: [
     {
+      name: 'an empty table of a cluster that has logs',
+      snapshot: clusterBuilder().change(facts.partitionTable, (table) => ({ ...table, partitions: [] })),
+      findings: [{ message: 'gap' }],
+    },
+    {
       name: 'a gap of one key, which a 53-bit number cannot represent',
       snapshot: ranges(['0', '9223372036854775806'], [half, last]),
       findings: [

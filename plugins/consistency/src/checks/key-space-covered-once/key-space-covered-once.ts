@@ -9,7 +9,8 @@ export const keySpaceCoveredOnce = defineCheck({
   should: 'the ranges of the partitions cover every 64-bit key exactly once',
   tags: ['partitions', 'gate'],
   severity: 'critical',
-  facts: { table: facts.partitionTable },
+  facts: { table: facts.partitionTable, logs: facts.logs },
+  absence: { spared: ['logs'] },
   settleMs: 0,
   messages: {
     gap: {
@@ -36,12 +37,16 @@ export const keySpaceCoveredOnce = defineCheck({
       fix: [keepRunning, correctByHand('consistency/key-space-covered-once')],
     },
   },
-  run({ facts, report, notApplicable }) {
+  run({ facts, available, report, notApplicable }) {
     const { partitions } = facts.table
-    if (partitions.length === 0) return notApplicable('the cluster has no partitions')
+    // Only a running partition creates a log.
+    const hadPartitions = available('logs')
+      .values()
+      .some(({ logs }) => logs.length > 0)
+    if (partitions.length === 0 && !hadPartitions) return notApplicable('the cluster has no partitions')
     for (const fault of faultsOf(partitions)) {
       const targets = fault.ids.map((id): Target => ({ kind: 'partition', id: String(id) }))
-      report(fault.kind, { ranges: describe(fault) }, { targets })
+      report(fault.kind, { ranges: describe(fault) }, targets.length === 0 ? {} : { targets })
     }
   },
 })

@@ -1,5 +1,5 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { beforeFirstLeader, clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
 import { epochOfPartition0, seen, stale } from '../../../test/processors.ts'
 import { leaderMatchesEpoch } from './leader-matches-epoch.ts'
@@ -50,6 +50,18 @@ checkTester(leaderMatchesEpoch, {
       ],
     },
     {
+      name: 'a deleted key that Restate has created again',
+      snapshot: epochOfPartition0(() => ({ epoch: '1', leader: null })),
+      findings: [{ message: 'epoch-unknown-to-store', severity: 'high', targets: ['0', 'N1'] }],
+    },
+    {
+      name: 'a lost epoch that only a follower still knows',
+      snapshot: epochOfPartition0(() => ({ epoch: '1', leader: null }), seen(0, 1, null)),
+      findings: [
+        { message: 'epoch-unknown-to-store', severity: 'high', targets: ['0', 'N1'], data: { epoch: '3' } },
+      ],
+    },
+    {
       name: 'claims that no node has taken up',
       snapshot: epochOfPartition0(() => ({ epoch: '5' })),
       findings: [
@@ -69,6 +81,13 @@ checkTester(leaderMatchesEpoch, {
     { name: 'a cluster that is not provisioned', snapshot: unprovisionedBuilder() },
     {
       name: 'a partition that no node has claimed',
+      snapshot: epochOfPartition0(
+        () => ({ epoch: '1', leader: null }),
+        beforeFirstLeader(clusterBuilder({ partitions: 1 })),
+      ),
+    },
+    {
+      name: 'a partition without its key',
       snapshot: clusterBuilder({ partitions: 1 }).set(facts.epoch, null, '0'),
     },
   ],

@@ -1,15 +1,26 @@
-import { defineCheck, facts, freshViews, freshness, nodeKey, restatectl } from '@restate-preflight/core'
+import {
+  clusterSubject,
+  defineCheck,
+  facts,
+  freshViews,
+  freshness,
+  nodeKey,
+  restatectl,
+} from '@restate-preflight/core'
 import { epochKey, formatNodeId } from '@restate-preflight/core/model'
+import { findEpochWitness, stepsToRebuildEpoch } from '../../lost-epoch.ts'
 import { keepRunning, patchStep } from '../../repairs.ts'
-import { epochOf, leadersAmong, newestOf, replicasOf } from '../../seen-replicas.ts'
+import { epochOf, replicasOf } from '../../seen-replicas.ts'
+
+const noLeader = 'no admin node reports a leader: see health/partition-led'
 
 export const leaderMatchesEpoch = defineCheck({
   id: 'consistency/leader-matches-epoch',
   should: 'the leader of every partition is the one that the metadata store names',
   tags: ['partitions'],
   per: 'partition',
-  facts: { views: facts.clusterState, epoch: facts.epoch },
-  absence: { handled: ['views'] },
+  facts: { views: facts.clusterState, epoch: facts.epoch, table: facts.partitionTable },
+  absence: { handled: ['views'], spared: ['table'] },
   settleMs: 6_000,
   transitional: true,
   options: freshness,
@@ -63,22 +74,26 @@ export const leaderMatchesEpoch = defineCheck({
   unchanged: ['node', 'epoch'],
   run({ target, options, facts, available, report, unknown, notApplicable }) {
     const stored = facts.epoch
-    if (stored?.leader == null) return notApplicable('it has no leader yet')
+    if (stored === null) return notApplicable('the key does not exist: see consistency/partition-has-epoch')
     const views = freshViews(available('views'), options.maxAgeMs)
+    const replicas = replicasOf(views, Number(target.id))
+    const witness = findEpochWitness(replicas)
     if (views.size === 0) return unknown('no admin node has a fresh view of the partitions')
-    const leader = newestOf(leadersAmong(replicasOf(views, Number(target.id))))
-    if (leader === undefined) return notApplicable('no admin node reports a leader: see health/partition-led')
-    const [epoch, storedEpoch] = [epochOf(leader), BigInt(stored.epoch)]
+    if (witness === undefined)
+      return notApplicable(stored.leader === null ? 'it has no leader yet' : noLeader)
+    const isLeading = witness.replica.effectiveMode === 'leader'
+    const leader = isLeading ? witness.node : (witness.replica.lastObservedLeaderNode ?? witness.node)
+    const [epoch, storedEpoch] = [epochOf(witness), BigInt(stored.epoch)]
     const data = {
       partition: target.id,
       key: epochKey(Number(target.id)),
-      node: formatNodeId(leader.node),
+      node: formatNodeId(leader),
       epoch: String(epoch),
-      stored: formatNodeId(stored.leader.nodeId),
+      stored: stored.leader === null ? 'none' : formatNodeId(stored.leader.nodeId),
       storedEpoch: stored.epoch,
-      admin: leader.admin,
+      admin: witness.admin,
     }
-    const targets = [target, { kind: 'node', id: nodeKey(leader.node.id) }] as const
+    const targets = [target, { kind: 'node', id: nodeKey(leader.id) }] as const
     if (epoch > storedEpoch) {
       const repair = patchStep(
         `Store the epoch of the running leader of partition ${target.id}.`,
@@ -86,18 +101,19 @@ export const leaderMatchesEpoch = defineCheck({
         stored.version,
         [
           { op: 'add', path: '/epoch', value: BigInt(data.epoch) },
-          { op: 'add', path: '/leader_metadata/node_id', value: [leader.node.id, leader.node.generation] },
+          { op: 'add', path: '/leader_metadata/node_id', value: [leader.id, leader.generation] },
         ],
       )
+      // Restate has created a deleted key again, with replicas of its own choice.
+      const table = available('table').get(clusterSubject)
+      const fix =
+        stored.leader === null ? stepsToRebuildEpoch(replicas, table, stored.version) : [keepRunning, repair]
       // A restore takes back all keys, and its repair starts with those that nodes cache.
       const follows = [{ check: 'consistency/cache-not-ahead', target: targets[1] }]
-      report('epoch-unknown-to-store', data, {
-        targets,
-        severity: 'high',
-        follows,
-        fix: [keepRunning, repair],
-      })
-    } else if (epoch === storedEpoch && data.node !== data.stored) report('other-leader', data, { targets })
+      return report('epoch-unknown-to-store', data, { targets, severity: 'high', follows, fix })
+    }
+    if (!isLeading) return notApplicable(noLeader)
+    if (epoch === storedEpoch && data.node !== data.stored) report('other-leader', data, { targets })
     // A leader stores its epoch before it starts to lead, so the store may be one epoch ahead.
     else if (storedEpoch - epoch > 1n) report('claim-not-taken-up', data, { targets })
   },

@@ -1,7 +1,8 @@
 import { facts } from '@restate-preflight/core'
 import type { EpochMetadata } from '@restate-preflight/core/model'
-import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { beforeFirstLeader, clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
+import { seen } from '../../../test/processors.ts'
 import { partitionHasEpoch } from './partition-has-epoch.ts'
 
 const currently = (changes: Partial<EpochMetadata['current']>) =>
@@ -22,7 +23,7 @@ checkTester(partitionHasEpoch, {
   finds: [
     {
       name: 'a partition that was never placed',
-      snapshot: clusterBuilder().set(facts.epoch, null, '2'),
+      snapshot: beforeFirstLeader(clusterBuilder()).set(facts.epoch, null, '2'),
       findings: [
         {
           message: 'epoch-missing',
@@ -30,6 +31,16 @@ checkTester(partitionHasEpoch, {
           data: { partition: '2', key: 'pp_epoch_2' },
         },
       ],
+    },
+    {
+      name: 'a deleted key of a partition that has a leader',
+      snapshot: clusterBuilder().set(facts.epoch, null, '2'),
+      findings: [{ message: 'epoch-lost', targets: ['2', 'pp_epoch_2'] }],
+    },
+    {
+      name: 'a deleted key of a partition whose leader has stopped since',
+      snapshot: seen(0, 1, null).set(facts.epoch, null, '0'),
+      findings: [{ message: 'epoch-lost', targets: ['0', 'pp_epoch_0'] }],
     },
     {
       name: 'a replica set that an older version overwrote',

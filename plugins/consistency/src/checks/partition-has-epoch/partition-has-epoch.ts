@@ -1,5 +1,15 @@
-import { defineCheck, facts, preflight, restatectl, type Target } from '@restate-preflight/core'
+import {
+  clusterSubject,
+  defineCheck,
+  facts,
+  preflight,
+  restatectl,
+  type Target,
+} from '@restate-preflight/core'
 import { epochKey } from '@restate-preflight/core/model'
+import { storeIsBehind } from '../../causes.ts'
+import { findEpochWitness, stepsToRebuildEpoch } from '../../lost-epoch.ts'
+import { replicasOf } from '../../seen-replicas.ts'
 import { partitionsCannotBeReplicated } from '../../shortfall.ts'
 
 export const partitionHasEpoch = defineCheck({
@@ -8,7 +18,8 @@ export const partitionHasEpoch = defineCheck({
   tags: ['partitions'],
   severity: 'critical',
   per: 'partition',
-  facts: { epoch: facts.epoch },
+  facts: { epoch: facts.epoch, views: facts.clusterState, table: facts.partitionTable },
+  absence: { spared: ['views', 'table'] },
   settleMs: 30_000,
   transitional: true,
   messages: {
@@ -32,6 +43,14 @@ export const partitionHasEpoch = defineCheck({
         },
       ],
     },
+    'epoch-lost': {
+      keepNodesRunning: true,
+      summary: 'The metadata store has lost {key}',
+      details:
+        '{key} {key|does|do} not exist, but the running replicas of {partition|partition|partitions} {partition} have had a leader.',
+      impact:
+        'The current leaders keep working, but no other node can take over. After a restart, Restate counts the epochs from the start again, and servers can exit.',
+    },
     'replica-set-invalid': {
       summary: '{partition|Partition|Partitions} {partition} {partition|has|have} lost the list of replicas',
       details: '{key} {key|has|have} replica set version 0, because an older server has overwritten it.',
@@ -50,13 +69,22 @@ export const partitionHasEpoch = defineCheck({
       ],
     },
   },
-  run({ target, facts, report }) {
+  run({ target, facts, available, report }) {
     const { epoch } = facts
     const key = epochKey(Number(target.id))
     const targets: readonly Target[] = [target, { kind: 'metadata-key', id: key }]
     const data = { partition: target.id, key }
+    if (epoch !== null) {
+      if (epoch.current.version === 0) report('replica-set-invalid', data, { targets })
+      return
+    }
+    const replicas = replicasOf(available('views'), Number(target.id))
     // Restate places no partition while it cannot place all its replicas.
-    if (epoch === null) report('epoch-missing', data, { targets, follows: [partitionsCannotBeReplicated] })
-    else if (epoch.current.version === 0) report('replica-set-invalid', data, { targets })
+    if (findEpochWitness(replicas) === undefined)
+      return report('epoch-missing', data, { targets, follows: [partitionsCannotBeReplicated] })
+    const fix = stepsToRebuildEpoch(replicas, available('table').get(clusterSubject), 0)
+    // restatectl needs nodes_config to write any other key.
+    const follows = [storeIsBehind('nodes_config')]
+    report('epoch-lost', data, { targets, follows, fix })
   },
 })

@@ -1,5 +1,5 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { beforeFirstLeader, clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
 import { spread } from '../../../test/locations.ts'
 import { partitionHasLog } from './partition-has-log.ts'
@@ -9,6 +9,8 @@ const withLog = (partition: number, logId: number) =>
     ...table,
     partitions: table.partitions.map((entry) => (entry.id === partition ? { ...entry, logId } : entry)),
   }))
+
+const newCluster = (partitions: number) => beforeFirstLeader(clusterBuilder({ partitions }))
 
 checkTester(partitionHasLog, {
   passes: [
@@ -28,11 +30,11 @@ checkTester(partitionHasLog, {
         ...logs,
         logs: logs.logs.filter(({ id }) => id !== 2),
       })),
-      findings: [{ message: 'log-missing', targets: ['2'], data: { partition: '2', log: 2 } }],
+      findings: [{ message: 'log-lost', targets: ['2'], data: { partition: '2', log: 2 } }],
     },
     {
       name: 'a cluster whose logs have not been created yet',
-      snapshot: clusterBuilder({ partitions: 2 }).change(facts.logs, (logs) => ({ ...logs, logs: [] })),
+      snapshot: newCluster(2).change(facts.logs, (logs) => ({ ...logs, logs: [] })),
       findings: [
         { message: 'log-missing', targets: ['0'], follows: ['health/partition-led 0'] },
         { message: 'log-missing', targets: ['1'] },
@@ -40,7 +42,7 @@ checkTester(partitionHasLog, {
     },
     {
       name: 'logs that need more log servers than there are',
-      snapshot: clusterBuilder({ partitions: 1 }).change(facts.logs, (logs) => ({
+      snapshot: newCluster(1).change(facts.logs, (logs) => ({
         ...logs,
         logs: [],
         defaultProvider: { kind: 'replicated' as const, replication: { node: 4 }, targetNodesetSize: 0 },
@@ -55,7 +57,7 @@ checkTester(partitionHasLog, {
     },
     {
       name: 'logs that need more log servers than are running',
-      snapshot: clusterBuilder({ partitions: 1 })
+      snapshot: newCluster(1)
         .change(facts.logs, (logs) => ({ ...logs, logs: [] }))
         .down('N2')
         .down('N3'),
@@ -63,10 +65,10 @@ checkTester(partitionHasLog, {
     },
     {
       name: 'logs that cannot be created because of a log server without a location',
-      snapshot: spread({ zone: 2 }, ['eu.a', '', 'eu.b'], clusterBuilder({ partitions: 1 })).change(
-        facts.logs,
-        (logs) => ({ ...logs, logs: [] }),
-      ),
+      snapshot: spread({ zone: 2 }, ['eu.a', '', 'eu.b'], newCluster(1)).change(facts.logs, (logs) => ({
+        ...logs,
+        logs: [],
+      })),
       findings: [{ message: 'log-missing', targets: ['0'], follows: ['consistency/log-servers-located N2'] }],
     },
     {

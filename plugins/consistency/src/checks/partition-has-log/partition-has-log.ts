@@ -9,8 +9,9 @@ import {
 } from '@restate-preflight/core'
 import { canCreateLogs } from '@restate-preflight/core/helpers'
 import type { PartitionTable } from '@restate-preflight/core/model'
-import { isNotLocated } from '../../causes.ts'
+import { isNotLocated, storeIsBehind, wasEdited } from '../../causes.ts'
 import { unlocatedServers } from '../../locations.ts'
+import { replicasOf } from '../../seen-replicas.ts'
 import { logsCannotBeReplicated, logShortfall } from '../../shortfall.ts'
 import { correctByHand, keepRunning } from '../../repairs.ts'
 
@@ -24,13 +25,25 @@ const correctLogId = [
   correctByHand('consistency/partition-has-log'),
 ] as const
 
+const logIsLost = (id: string): readonly Cause[] => [
+  storeIsBehind('bifrost_config'),
+  wasEdited('bifrost_config'),
+  { check: 'consistency/chain-covers-records', target: { kind: 'log', id } },
+]
+
 export const partitionHasLog = defineCheck({
   id: 'consistency/partition-has-log',
   should: 'every partition has its own log',
   tags: ['partitions', 'logs'],
   severity: 'critical',
   per: 'partition',
-  facts: { table: facts.partitionTable, logs: facts.logs, register: facts.nodesConfiguration },
+  facts: {
+    table: facts.partitionTable,
+    logs: facts.logs,
+    register: facts.nodesConfiguration,
+    views: facts.clusterState,
+  },
+  absence: { spared: ['views'] },
   settleMs: 6_000,
   transitional: true,
   messages: {
@@ -50,6 +63,14 @@ export const partitionHasLog = defineCheck({
         { text: 'To show the existing logs:', command: restatectl('logs', 'list') },
       ],
     },
+    'log-lost': {
+      keepNodesRunning: true,
+      summary: 'The metadata store has lost the {partition|log of partition|logs of partitions} {partition}',
+      details:
+        '{log|Log|Logs} {log} {log|does|do} not exist, but running replicas have applied {log|its|their} records.',
+      impact: 'Restate creates an empty log instead, and the replicas then stop permanently.',
+      fix: [keepRunning, 'Find out who wrote bifrost_config, and ask the Restate team for help.'],
+    },
     'log-changed': {
       keepNodesRunning: true,
       summary: '{partition|Partition|Partitions} {partition} {partition|was|were} assigned to another log',
@@ -65,7 +86,7 @@ export const partitionHasLog = defineCheck({
       fix: correctLogId,
     },
   },
-  run({ target, facts, lifecycle, report }) {
+  run({ target, facts, available, lifecycle, report }) {
     const { byId, byLog } = assignments(facts.table)
     const { logs, register } = facts
     const causes = (): readonly Cause[] => {
@@ -76,12 +97,17 @@ export const partitionHasLog = defineCheck({
         : 'consistency/partition-has-epoch'
       return unlocated.length === 0 ? [{ check: cause, target }] : unlocated.map(isNotLocated)
     }
+    const hasRecords = (): boolean =>
+      replicasOf(available('views'), Number(target.id)).some(
+        ({ replica }) => BigInt(replica.lastAppliedLsn ?? 0) > 0n,
+      )
     for (const log of new Set(byId.get(target.id)?.map(({ logId }) => logId))) {
       if (logWithId(logs, String(log)) === undefined) {
         const data = { partition: target.id, log }
         // Restate gives each partition the log with its own ID.
-        if (String(log) === target.id) report('log-missing', data, { follows: causes() })
-        else report('log-changed', data)
+        if (String(log) !== target.id) report('log-changed', data)
+        else if (!hasRecords()) report('log-missing', data, { follows: causes() })
+        else report('log-lost', data, { follows: logIsLost(target.id) })
       }
       const sharing = [...new Set(byLog.get(log)?.map(({ id }) => id))]
       if (sharing.length < 2) continue

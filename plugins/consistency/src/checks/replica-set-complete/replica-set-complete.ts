@@ -47,7 +47,7 @@ export const replicaSetComplete = defineCheck({
   },
   run({ target, lifecycle, facts, report, notApplicable }) {
     const { epoch } = facts
-    if (epoch === null || epoch.current.version === 0) return notApplicable('it was never placed')
+    if (epoch === null || epoch.current.version === 0) return notApplicable('it has no stored replica set')
     const { replication, replicaSet } = epoch.current
     if (replication === null) return notApplicable('it has a replica on every node')
     const { nodes } = facts.register

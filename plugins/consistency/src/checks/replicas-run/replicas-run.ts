@@ -95,7 +95,7 @@ export const replicasRun = defineCheck({
   unchanged: ['nodes', 'placement', 'applied'],
   run({ target, now, options, lifecycle, facts, available, report, unknown, notApplicable }) {
     const { epoch } = facts
-    if (epoch === null || epoch.current.version === 0) return notApplicable('it was never placed')
+    if (epoch === null || epoch.current.version === 0) return notApplicable('it has no stored replica set')
     const views = freshViews(available('views'), options.maxAgeMs)
     if (views.size === 0) return unknown('no admin node has a fresh view of the partitions')
     const seen = [...views.values()].flatMap((view) => replicasIn(view, Number(target.id)))

@@ -77,7 +77,7 @@ export const replicasSettled = defineCheck({
   },
   run({ target, options, lifecycle, facts, available, report, unknown, notApplicable }) {
     const { epoch } = facts
-    if (epoch === null || epoch.current.version === 0) return notApplicable('it was never placed')
+    if (epoch === null || epoch.current.version === 0) return notApplicable('it has no stored replica set')
     const replicas = epoch.current.replicaSet.map(nodeKey)
     const data = { partition: target.id, current: replicas }
     if (epoch.next !== null) return report('moving', { ...data, next: epoch.next.replicaSet.map(nodeKey) })

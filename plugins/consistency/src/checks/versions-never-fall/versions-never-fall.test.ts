@@ -128,7 +128,10 @@ checkTester(versionsNeverFall, {
         {
           message: 'key-gone',
           targets: ['pp_epoch_2'],
-          follows: ['consistency/cache-not-ahead bifrost_config'],
+          follows: [
+            'consistency/cache-not-ahead bifrost_config',
+            'consistency/partition-has-epoch pp_epoch_2',
+          ],
         },
       ],
     },

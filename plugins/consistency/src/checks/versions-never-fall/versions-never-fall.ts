@@ -1,7 +1,7 @@
 import { defineCheck, facts, restatectl } from '@restate-preflight/core'
 import { cachedKeys, isCachedKey } from '@restate-preflight/core/helpers'
 import { parseEpochKey } from '@restate-preflight/core/model'
-import { envelopeIsWrong, epochIsLost, storeIsBehind } from '../../causes.ts'
+import { envelopeIsWrong, epochIsGone, epochIsLost, storeIsBehind } from '../../causes.ts'
 import { isOtherCluster } from '../../other-cluster.ts'
 import { keepRunning, raiseVersion, showKey } from '../../repairs.ts'
 import { describeSetback, stepsToAccept, wentBack } from '../../setback.ts'
@@ -82,7 +82,7 @@ export const versionsNeverFall = defineCheck({
     const hasFallen = (one: string): boolean =>
       all.has(one) && (all.get(one)?.bodyVersion ?? 0) < (metadata?.versions[one] ?? 0)
     const follows = (isCachedKey(key) ? [key] : cachedKeys.filter(hasFallen)).map(storeIsBehind)
-    if (stored === null) return report('key-gone', data, { follows })
+    if (stored === null) return report('key-gone', data, { follows: [...follows, epochIsGone(key)] })
     const magnitude = before - after
     // If the value itself is not older, only the version of its entry is wrong.
     if ((stored.bodyVersion ?? 0) >= before)

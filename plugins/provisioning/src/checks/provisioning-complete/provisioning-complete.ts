@@ -73,10 +73,11 @@ export const provisioningComplete = defineCheck({
     const targets = keys.map((id) => ({ kind: 'metadata-key', id }) as const)
     // A new cluster gets nodes_config, bifrost_config and partition_table in this order, and then creates logs. Nodes only cache what has been
     // stored.
+    const hasLogs = (available('logs').get('cluster')?.logs.length ?? 0) > 0
     const isLost = (key: MetadataKey): boolean =>
       key === 'nodes_config' ||
       (key === 'bifrost_config' && !keys.includes('partition_table')) ||
-      (key === 'partition_table' && (available('logs').get('cluster')?.logs.length ?? 0) > 0) ||
+      (key === 'partition_table' && hasLogs) ||
       [...available('idents').values()].some((ident) => cachedVersion(ident, key) > 0)
     const lost = keys.filter(isLost)
     if (lost.length > 0) {
@@ -86,6 +87,7 @@ export const provisioningComplete = defineCheck({
     } else if (keys.length > 0) {
       const first = register.status === 'collected' ? register.value.nodes[0]?.address : undefined
       report('keys-missing', { keys, address: first ?? '<ADDRESS>' }, { targets, magnitude: keys.length })
-    } else if (available('table').get('cluster')?.partitions.length === 0) report('no-partitions', {})
+    } else if (available('table').get('cluster')?.partitions.length === 0 && !hasLogs)
+      report('no-partitions', {})
   },
 })
