@@ -133,7 +133,7 @@ describe('a cluster with data in two zones', () => {
         {
           fault: 'Data is in two zones, and logs need both',
           finds: ['consistency/nodesets-span-locations no-place-to-lose'],
-          choices: { N: '4' },
+          choices: { N: '4', NODES: 'N1,N2,N3,N4' },
           repeat: true,
           byHand: { before: add },
         },

@@ -1,7 +1,11 @@
 import { startCluster } from '@restate-preflight/local-cluster'
-import { it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { followAdvice } from '../../src/advice.ts'
+import { eventually } from '../../src/eventually.ts'
 import { operatorOf } from '../../src/operator.ts'
+import { check, findingOf, preflight, problems, stepsText } from '../../src/preflight.ts'
 import { solve } from '../../src/solve.ts'
+import { startWitness } from '../../src/witness.ts'
 
 /** Has no effect until the node loses its data. */
 const eager = { RESTATE_AUTO_PROVISION: 'true' }
@@ -81,4 +85,62 @@ it('the advice gives logs the configured replication if Restate does not', async
       },
     ],
   })
+})
+
+const survives = 'health/survives-node-loss'
+
+/** Logs are created on two log servers. The others then join without the role `worker`, so that no new leader starts a segment. */
+const growCluster = async (env: Readonly<Record<string, string>>, late: number, partitions = 4) => {
+  const logServer = { deferred: true, env: { RESTATE_ROLES: '["log-server","metadata-server"]' } }
+  const nodes = [{}, {}, ...Array.from({ length: late }, () => logServer)]
+  const cluster = await startCluster({ driver: 'processes', nodes, env })
+  onTestFinished(() => cluster.stop())
+  await cluster.provision({ partitions, logReplication: 2, partitionReplication: 2 })
+  await cluster.waitUntilServing()
+  const witness = await startWitness(cluster)
+  onTestFinished(() => witness[Symbol.asyncDispose]())
+  await Promise.all(cluster.nodes.slice(2).map((node) => node.start()))
+  const joined =
+    "select name from nodes where storage_state = 'read-write' and metadata_server_state = 'member'"
+  await expect.poll(() => cluster.sql(joined), eventually).toHaveLength(nodes.length)
+  const { address } = cluster.node('n1')
+  const askToStop = async (...args: readonly string[]) =>
+    (await preflight(['can-i', 'stop', 'n2', '-s', address, ...args])).exitCode
+  return { cluster, witness, address, askToStop, ctl: operatorOf(() => cluster).ctl }
+}
+
+const keepsSegments = { RESTATE_BIFROST__DISABLE_AUTO_IMPROVEMENT: 'true' }
+
+it('reports a log on two of three log servers, whose calls stop with one of them', async () => {
+  const { cluster, witness, address, askToStop, ctl } = await growCluster(keepsSegments, 1)
+  await ctl('logs', 'reconfigure', '--log-id', '1-3')
+  const report = await check(address)
+  expect(report.cluster.impact.effect).not.toContain('Survives the loss of any one node')
+  expect(findingOf(report, survives).summary).toBe('A single failure would stop partition 0')
+  expect([report.gate.exitCode, await askToStop()]).toEqual([1, 5])
+  await cluster.node('n2').kill()
+  expect(await witness.tally.call([cluster.node('n1')], 30_000)).toMatch(/calls fail or hang/)
+})
+
+it('the advice gives only the narrow logs the configured number of log servers', async () => {
+  const { cluster, witness, address, askToStop, ctl } = await growCluster(keepsSegments, 2)
+  await ctl('config', 'set', '--log-default-nodeset-size', '4')
+  await ctl('logs', 'reconfigure', '--log-id', '0', '--log-id', '2')
+  const finding = await vi.waitFor(async () => {
+    const found = findingOf(await check(address), survives)
+    expect(stepsText(found.actions)).toContain('logs reconfigure --log-id 1 --log-id 3 --nodeset')
+    return found
+  }, eventually)
+  await followAdvice(finding)
+  const tails = await cluster.sql('select nodeset from logs_tail_segments order by log_id')
+  expect(tails.map(({ nodeset }) => String(nodeset).match(/N\d/g)?.length)).toEqual([3, 4, 3, 4])
+  expect(problems(await check(address, { args: [survives] }))).toEqual([])
+  expect(await askToStop('--wait', '2m')).toBe(0)
+  await cluster.node('n2').kill()
+  await witness.expectCalls()
+})
+
+it('reports nothing while Restate widens the logs after a log server has joined', async () => {
+  const { address } = await growCluster({}, 1, 24)
+  expect(problems(await check(address, { args: [survives] }))).toEqual([])
 })

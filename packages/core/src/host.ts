@@ -61,7 +61,7 @@ export { collectorsOf, pluginApiVersion, pluginDefect } from './checks/plugin.ts
 export { fillMessage, renderMessage } from './checks/render-message.ts'
 export { isStandardSchema } from './checks/standard-schema.ts'
 export { hasResults } from './cluster/broken-paths.ts'
-export { formatRange } from './steps/format-range.ts'
+export { listRanges } from './steps/list-ranges.ts'
 export { reconfigureLogs } from './what-if/reconfigure-logs.ts'
 export { closedLogs } from './what-if/closed-logs.ts'
 export { type Dispute, disputesIn } from './cluster/disputes.ts'

@@ -5,6 +5,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   addressOf,
+  beforeFirstLeader,
   clusterBuilder,
   testTime,
   unprovisionedBuilder,
@@ -112,6 +113,11 @@ const events: fc.Arbitrary<Event> = fc.oneof(
     (id): Event =>
       (all) =>
         all.set(facts.epoch, null, id),
+  ),
+  partition.map(
+    (id): Event =>
+      (all) =>
+        beforeFirstLeader(all).set(facts.epoch, null, id),
   ),
   partition.map(
     (id): Event =>

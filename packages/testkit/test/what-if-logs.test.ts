@@ -88,14 +88,12 @@ describe('a log', () => {
     expect(answerWithout(4, withTail(6, draining).down('N3').down('N5'))).toBe('no')
   })
 
-  it('soon gets a new segment if the last one has fewer log servers than possible', () => {
-    expect(answerWithout(2, withTail(3, { nodeset: [1, 2], sequencer: 1 }))).toBe('yes')
-    expect(answerWithout(2, withTail(2, { nodeset: [1, 2], sequencer: 1 }))).toBe('no')
-  })
-
-  it('gets that segment also after its sequencer has failed', () => {
-    expect(answerWithout(1, withTail(3, { nodeset: [1, 2], sequencer: 1 }))).toBe('yes')
-  })
+  it.for([1, 2])(
+    'needs N%i if its segment has only two log servers, although a new one would have three',
+    (node) => {
+      expect(answerWithout(node, withTail(3, { nodeset: [1, 2], sequencer: 1 }))).toBe('no')
+    },
+  )
 
   it('needs its sequencer on a node without a log server', () => {
     const cluster = withTail(7, { nodeset: [1, 2, 3, 4, 5], sequencer: 6, workers: [6, 7] })

@@ -37,6 +37,14 @@ const admit = (node: string) => `restatectl nodes set-storage-state --node ${nod
 it.each<[string, ClusterBuilder, readonly string[]]>([
   ['its segment lacks a log server', narrow(three()), ['restatectl logs reconfigure --log-id 0']],
   [
+    'its segment has fewer log servers than are configured',
+    narrow(four()).change(facts.logs, (logs) => ({
+      ...logs,
+      defaultProvider: { kind: 'replicated' as const, replication: { node: 2 }, targetNodesetSize: 4 },
+    })),
+    ['restatectl logs reconfigure --log-id 0 --nodeset N1,N2,N3,N4'],
+  ],
+  [
     'its segment has one copy instead of two',
     withCopies(1),
     ["restatectl logs reconfigure --log-id 0 --replication '{node: 2}'"],

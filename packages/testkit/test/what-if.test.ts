@@ -170,12 +170,11 @@ const worksByBruteForce = (cluster: Cluster, stopped: readonly number[]): boolea
   const canExtend =
     !(needsPlaces && places.includes('')) &&
     (followers.length === 0 ? placed : followers).every((leader) => canWriteTo(nextNodeset(cluster, leader)))
-  // Restate also replaces segments on too few nodes.
-  const isReplaced = !up.includes(leader) || nextNodeset(cluster, leader).length > nodeset.length
   return (
     up.length > size / 2 &&
     canReadAll(nodeset) &&
-    ((up.includes(leader) && canWriteTo(nodeset)) || (isReplaced && canExtend)) &&
+    canWriteTo(nodeset) &&
+    (up.includes(leader) || canExtend) &&
     (followers.length > 0 || (!isTrimmed && holdsAllCopies(placed) && canReadAll(older)))
   )
 }

@@ -101,7 +101,7 @@ describe('the text of several findings', () => {
     const run = (command: string) => ({ fix: [{ text: 'Run', command }] })
     expect(render({ fix: ['`describe {log}`'] }, ...both)).toBe('`describe 0 3`')
     expect(render(run('describe {log}'), ...both)).toBe('Run `describe 0 3`')
-    expect(render(run('extend --log-id {log}'), ...both)).toBe('Run `extend --log-id 0-3`')
+    expect(render(run('extend --log-id {log}'), ...both)).toBe('Run `extend --log-id 0 --log-id 3`')
     expect(render(run('extend --log-id {log}'), { log: 3 })).toBe('Run `extend --log-id 3`')
     const three = [{ log: 10 }, { log: 9 }, { log: 11 }]
     expect(render(run('extend --log-id {log}'), ...three)).toBe('Run `extend --log-id 9-11`')
@@ -109,7 +109,9 @@ describe('the text of several findings', () => {
     expect(render(run('describe {log}'), ...many)).toBe('Run `describe 0-23`')
     const some = many.filter(({ log }) => log !== 7 && log !== 9)
     expect(render(run('describe {log}'), ...some)).toBe('Run `describe 0-6 8 10-23`')
-    expect(render(run('extend --log-id {log}'), ...some)).toBe('Run `extend --log-id 0-23`')
+    expect(render(run('extend --log-id {log}'), ...some)).toBe(
+      'Run `extend --log-id 0-6 --log-id 8 --log-id 10-23`',
+    )
     const nodes = [{ node: 'N2' }, { node: 'N4' }]
     expect(render(run('drain --node {node}'), ...nodes)).toBe('Run `drain --node N2,N4`')
     const keys = [{ key: 'a' }, { key: 'b' }]

@@ -1,7 +1,7 @@
 import { secondOf } from '../model/instant.ts'
 import { commandOf, draftOf, toAction, type Action, type ActionDraft } from '../steps/action.ts'
 import { type Command, isLiteral } from '../steps/command.ts'
-import { formatRange } from '../steps/format-range.ts'
+import { listRanges } from '../steps/list-ranges.ts'
 import { compareText } from '../words/compare-text.ts'
 import {
   placeholder,
@@ -158,12 +158,13 @@ const fillText = (text: string, valuesOf: Values, nameOf: NameOf): string =>
 
 /**
  * The words for the values of a placeholder. Several values are inserted next to each other, and many numbers as ranges, such as `0-3 5`. After
- * a flag, they become a list of nodes, such as `N1,N2`, or a single range. If that is not possible, the word is `<NODE>` instead.
+ * a flag, they become a list of nodes, such as `N1,N2`, or a single range. `--log-id` is repeated for each range. If that is not possible, the
+ * word is `<NODE>` instead.
  */
 const wordsFor = (name: string, values: readonly string[], flag: string | undefined): readonly string[] => {
   const isShort = values.length > 0 && values.length <= maxValues
   const parts = isShort && flag === undefined ? values : partsOf(values)
-  if (parts.length > 1 && flag === '--log-id') return [formatRange(values)]
+  if (parts.length > 1 && flag === '--log-id') return parts.flatMap((part) => [flag, part]).slice(1)
   return parts.length === 1 || (parts.length > 0 && flag === undefined) ? parts : [choiceOf(name)]
 }
 
@@ -178,6 +179,8 @@ const fillArguments = ({ args, ...rest }: Command, valuesOf: Values): Command =>
       return values === undefined ? [found] : wordsFor(name, values, flag)
     }
     const [name] = placeholdersIn(argument)
+    if (name !== undefined && argument === `--log-id={${name}}`)
+      return ['--log-id', ...words(`{${name}}`, name)]
     return name !== undefined && argument === `{${name}}`
       ? words(argument, name)
       : argument.replaceAll(placeholder, (found: string, each: string) => words(found, each).join(' '))
@@ -223,11 +226,7 @@ const withChoices = (
 const partsOf = (values: readonly string[]): readonly string[] => {
   if (values.length < 2) return values
   if (values.every((value) => /^N\d+$/.test(value))) return [values.toSorted(compareText).join(',')]
-  if (!values.every((value) => /^\d+$/.test(value))) return []
-  const numbers = values.map(Number).sort((a, b) => a - b)
-  const starts = numbers.filter((number) => !numbers.includes(number - 1))
-  const ends = numbers.filter((number) => !numbers.includes(number + 1))
-  return starts.map((start, index) => (start === ends[index] ? `${start}` : `${start}-${ends[index]}`))
+  return values.every((value) => /^\d+$/.test(value)) ? listRanges(values) : []
 }
 
 /** `a, b and c`; `a; b, c; d` if a comma would be ambiguous. */

@@ -56,8 +56,9 @@ describe('a command in a message', () => {
     [
       ['--log-id', '{id}'],
       [1, 3],
-      ['--log-id', '1-3'],
+      ['--log-id', '1', '--log-id', '3'],
     ],
+    [['--log-id={id}'], [1, 3], ['--log-id', '1', '--log-id', '3']],
     [
       ['--key', '{id}'],
       ['a', 'b'],

@@ -112,13 +112,11 @@ const sealable = (
 const writable = (
   ids: readonly string[],
   { nodeset, replication, sequencer }: ReplicatedLoglet,
-  { configuration: nodesConfiguration, isBeforeStep = false }: ClusterParts,
+  { configuration: nodesConfiguration }: ClusterParts,
   nodes: ReadonlyMap<number, Readiness>,
   next: NextSegment | null,
 ): Component => {
   const quorumOf = (ready: NodeSet) => writeQuorum({ nodesConfiguration, nodeset, replication, ready })
-  // A step waits for the better segment, because Restate does not always start it.
-  const isReplaced = !isBeforeStep && next?.replaces({ nodeset, replication }) === true
   const registered = nodesConfiguration.nodes.find(({ id }) => id === sequencer.id)
   const hasRestarted = registered?.currentGeneration.generation !== sequencer.generation
   const hasSequencer = (up: NodeSet) => !hasRestarted && up.has(sequencer.id)
@@ -132,8 +130,8 @@ const writable = (
     fails: (up) => {
       const own = quorumOf(up)
       // Without its sequencer, the end of a log can only be found with a quorum of its last segment. Source: `find_tail.rs`.
-      if (!own.reached && !isReplaced) return tooFew(own)
-      if (own.reached && hasSequencer(up)) return null
+      if (!own.reached) return tooFew(own)
+      if (hasSequencer(up)) return null
       const following = next?.quorumOf(up)
       return following?.reached === true ? null : tooFew(following ?? own)
     },

@@ -16,7 +16,7 @@ export interface NextSegment {
   /** Whether records can be written to it if these nodes run. Restate always selects the log server on the node of the `sequencer`. */
   quorumOf(up: NodeSet, sequencer?: number): QuorumState
   /**
-   * Whether Restate usually starts it within 5 s even if the leader stays, because it prefers other log servers. Source:
+   * Whether Restate prefers it to the last one. It then usually starts it within seconds, but not always. Source:
    * `ReplicatedLogletProvider::may_improve_params`.
    */
   replaces(last: Pick<Extract<Loglet, { kind: 'replicated' }>, 'nodeset' | 'replication'>): boolean
@@ -118,6 +118,13 @@ const choiceIn = derived(({ nodes }: NodesConfiguration) =>
     }
   }),
 )
+
+/** The log servers that can get new records, and how many of them a new segment has with this configuration. */
+export const sizeNodeset = (
+  nodesConfiguration: NodesConfiguration,
+  provider: ReplicatedProvider,
+): { readonly candidates: ReadonlySet<number>; readonly selected: number } =>
+  choiceIn(nodesConfiguration)(provider)
 
 /** The log servers of the last replicated segment. */
 export const lastNodesetOf = ({ chain }: Log): readonly number[] =>

@@ -102,8 +102,8 @@ const widenSegments = (
   if (!ids.every(canWiden)) return null
   return [
     toAction({
-      text: `Give ${agree(ids.length, 'log', 'each of the logs')} ${list(ids)} a new segment, which has a spare log server:`,
-      command: reconfigureLogs(logs, ids),
+      text: `Give ${agree(ids.length, 'log', 'each of the logs')} ${list(ids)} a new segment, which has a spare log server. The command exits with 0 even if it fails, so check again afterwards:`,
+      command: reconfigureLogs({ logs, configuration }, ids),
     }),
   ]
 }

@@ -11,7 +11,7 @@ import {
   destinationOf,
   findDownNodes,
   findHoldings,
-  formatRange,
+  listRanges,
   keepSafeSteps,
   listNodes,
   reconfigureLogs,
@@ -89,7 +89,7 @@ const listStepsToTrim = ({ parts, snapshot }: Modelled): readonly ActionDraft[] 
       command: restatectl(
         'logs',
         'trim',
-        formatRange(blocked.map(({ id }) => String(id))),
+        ...listRanges(blocked.map(({ id }) => String(id))),
         '--trim-point',
         '0',
       ),
@@ -130,7 +130,7 @@ export const listStepsToHandOver = (situation: Modelled): readonly ActionDraft[]
   if (written.length > 0)
     steps.push({
       text: `Create new log segments, because some logs otherwise keep their log servers${warnOfUnknownTail(situation)}:`,
-      command: reconfigureLogs(parts.logs, written),
+      command: reconfigureLogs(parts, written),
     })
   if (voting.length > 0)
     steps.push({

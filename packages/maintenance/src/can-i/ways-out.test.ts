@@ -63,7 +63,7 @@ describe('the way out if a node cannot stop', () => {
   // Seen on 1.8.1: an idle log kept the segment from the time when only two log servers had joined.
   it.for([
     [[1], 'restatectl logs reconfigure --log-id 1'],
-    [[1, 3], 'restatectl logs reconfigure --log-id 1-3'],
+    [[1, 3], 'restatectl logs reconfigure --log-id 1 --log-id 3'],
   ] as const)('renews the segments of the logs %j, which leave out a log server', ([ids, command]) => {
     const narrow = clusterBuilder().change(facts.logs, (logs) => ({
       ...logs,

@@ -24,7 +24,7 @@ export const nodesetsSpanLocations = defineCheck({
           command: restatectl('nodes', 'list', '--extra'),
         },
         {
-          text: 'Then choose new log servers:',
+          text: 'Then choose new log servers. The command exits with 0 even if it fails, so check again afterwards:',
           command: restatectl('logs', 'reconfigure', '--log-id', '{log}'),
         },
       ],
@@ -43,8 +43,8 @@ export const nodesetsSpanLocations = defineCheck({
           command: restatectl('config', 'set', '--log-default-nodeset-size', '<N>'),
         },
         {
-          text: 'If this lasts longer than a minute, choose the log servers again:',
-          command: restatectl('logs', 'reconfigure', '--log-id', '{log}'),
+          text: 'If this lasts longer than a minute, choose the log servers again, and check again. For <NODES>, use the IDs of all log servers, with commas between them:',
+          command: restatectl('logs', 'reconfigure', '--log-id', '{log}', '--nodeset', '<NODES>'),
         },
       ],
     },

@@ -54,7 +54,7 @@ export const removedNodesUnused = defineCheck({
         'Some records of {places|this log|these logs} have fewer copies than planned, and new replicas may be unable to read them. The other log servers never stop trying to repair them, which takes CPU time and memory.',
       fix: [
         {
-          text: 'Create new segments on other log servers:',
+          text: 'Create new segments on other log servers. The command exits with 0 even if it fails, so read its output:',
           command: restatectl('logs', 'reconfigure', '--log-id', '{places}'),
         },
         {

@@ -22,7 +22,7 @@ export const replicationAsConfigured = defineCheck({
           command: restatectl('nodes', 'list', '--extra'),
         },
         {
-          text: 'If they are, start new segments with the configured replication:',
+          text: 'If they are, start new segments with the configured replication. The command exits with 0 even if it fails, so check again afterwards:',
           command: restatectl('logs', 'reconfigure', '--log-id', '{ids}', '--replication', '{wanted}'),
         },
       ],
