@@ -93,12 +93,15 @@ const stepsWith = (kind: string, startStore: typeof startEtcd | typeof startMini
   const askToRestart = async (...args: readonly string[]): Promise<Answer> =>
     JSON.parse((await preflight(['can-i', 'restart', ...args, '-s', all(), '-o', 'json'])).stdout) as Answer
   /** Writes are withheld while a node has just started. */
-  const repair = (): Promise<string> =>
-    vi.waitFor(async () => {
+  const repair = async (): Promise<string> => {
+    const actions = await vi.waitFor(async () => {
       const { nextSteps } = await askToRestart('n1')
-      expect(await followAdvice({ actions: nextSteps })).not.toEqual([])
-      return stepsText(nextSteps)
+      expect(stepsText(nextSteps)).toContain('restatectl metadata')
+      return nextSteps
     }, eventually)
+    await followAdvice({ actions })
+    return stepsText(actions)
+  }
 
   it('restarts no node without the leader epochs, and all nodes after their repair', async () => {
     await using witness = await startWitness(cluster)

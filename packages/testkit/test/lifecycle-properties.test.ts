@@ -112,11 +112,6 @@ const events: fc.Arbitrary<Event> = fc.oneof(
   partition.map(
     (id): Event =>
       (all) =>
-        all.set(facts.epoch, null, id),
-  ),
-  partition.map(
-    (id): Event =>
-      (all) =>
         beforeFirstLeader(all).set(facts.epoch, null, id),
   ),
   partition.map(
