@@ -199,6 +199,11 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
     ],
   },
   {
+    reason:
+      'The advice is followed on real servers in `harmful-restarts.e2e.test.ts` and `external-metadata.e2e.test.ts`, which record no times',
+    findings: ['consistency/features-kept features-added', 'consistency/partition-has-epoch epoch-lost'],
+  },
+  {
     reason: 'The advice is followed on real servers in `restore.e2e.test.ts`, which records no times',
     findings: [
       'consistency/cache-matches-store not-fetched-yet',
@@ -242,6 +247,7 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
       'health/one-metadata-leader two-leaders',
       'health/partition-led two-leaders',
       'health/partition-makes-progress stuck',
+      'consistency/partition-has-log log-lost',
       'health/replicas-intact replica-broken',
       'provisioning/one-cluster split',
       'provisioning/provisioning-complete keys-lost',

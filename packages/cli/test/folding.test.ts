@@ -147,7 +147,7 @@ const faults: Readonly<Record<string, Fault>> = {
                 ...log,
                 chain: log.chain.map((segment) =>
                   segment.loglet.kind === 'replicated'
-                    ? { ...segment, loglet: { ...segment.loglet, nodeset: [1, 9] } }
+                    ? { ...segment, loglet: { ...segment.loglet, nodeset: [1, 2, 9] } }
                     : segment,
                 ),
               },

@@ -15,13 +15,13 @@ const lagging = () =>
 it('puts a lost epoch before a more severe finding, and advises no restart until it is repaired', async () => {
   const damaged = lagging()
     .change(facts.epoch, (epoch) => epoch && { ...epoch, epoch: '0' }, '0')
-    .change(facts.epoch, () => null, '1')
+    .change(facts.epoch, (epoch) => epoch && { ...epoch, current: { ...epoch.current, version: 0 } }, '1')
   const [usual, report] = await Promise.all([judge(lagging().build()), judge(damaged.build())])
   expect(JSON.stringify(usual.findings)).toContain('restart it')
   expect(JSON.stringify(report.findings)).not.toContain('restart it')
   expect(report.findings.slice(0, 2)).toMatchObject([
     { message: 'epoch-unknown-to-store', severity: 'high', keepNodesRunning: true },
-    { message: 'epoch-missing', severity: 'critical' },
+    { message: 'replica-set-invalid', severity: 'critical' },
   ])
   expect(report.cluster.impact.effect).toMatch(/^Do not restart any node/)
 })

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
 import { type Config, facts, type Message, type Snapshot } from '@restate-preflight/core'
-import type { ClusterBuilder } from '@restate-preflight/testkit'
+import { type ClusterBuilder, testTime } from '@restate-preflight/testkit'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { loadBuiltinPlugins } from '../src/plugins/builtin-plugins.ts'
 import {
@@ -23,7 +23,12 @@ const record = async (...audited: readonly (ClusterBuilder | Snapshot)[]) => {
   const folder = await temporaryFolder()
   onTestFinished(async () => folder[Symbol.asyncDispose]())
   const file = folder.file('history.db')
-  for (const one of audited) await createCommands(one, { history: { file } }).check('audit', true)
+  for (const [index, one] of audited.entries()) {
+    // Only a later run replaces the one that is compared with.
+    const time = new Date(Date.parse(testTime) - audited.length + index).toISOString()
+    const snapshot = JSON.stringify('build' in one ? one.build() : one).replaceAll(testTime, time)
+    await createCommands(JSON.parse(snapshot) as Snapshot, { history: { file } }).check('audit', true)
+  }
   return { file, folder: folder.path, config: { history: { file } } }
 }
 

@@ -6,3 +6,10 @@ export const isRegistered = (nodes: readonly NodeEntry[], target: Target): boole
 
 /** The reason for skipping a node that is not registered. */
 export const notRegistered = 'the node is not in nodes_config'
+
+/** The views of the admin nodes of this cluster. If the addresses lead to two clusters, the others show foreign replicas. */
+export const keepOwnViews = <View>(
+  nodes: readonly NodeEntry[],
+  views: ReadonlyMap<string, View>,
+): ReadonlyMap<string, View> =>
+  new Map([...views].filter(([id]) => isRegistered(nodes, { kind: 'node', id })))

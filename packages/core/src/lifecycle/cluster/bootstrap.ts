@@ -45,11 +45,12 @@ export const missingParts = (view: ClusterView): readonly Lack[] => {
 }
 
 /** Whether a running replica shows that a missing log or epoch has existed. */
-export const hasLostParts = ({ partitionTable, logs, epochs, adminViews }: ClusterView): boolean => {
+export const hasLostParts = ({ partitionTable, logs, epochs, adminViews, nodes }: ClusterView): boolean => {
+  const views = nodes.flatMap(({ key, registered }) => (registered && adminViews.get(key)) || [])
   for (const { id, logId } of partitionTable?.partitions ?? []) {
     const lacksLog = logs !== undefined && logWithId(logs, String(logId)) === undefined
     if (!lacksLog && epochs.get(String(id)) !== null) continue
-    const replicas = [...adminViews.values()].flatMap((view) => replicasIn(view, id))
+    const replicas = views.flatMap((view) => replicasIn(view, id))
     if (replicas.some(({ replica }) => BigInt(replica.lastAppliedLsn ?? 0) > 0n)) return true
   }
   return false

@@ -9,6 +9,7 @@ import {
 } from '@restate-preflight/core'
 import { epochKey, formatNodeId } from '@restate-preflight/core/model'
 import { findEpochWitness, stepsToRebuildEpoch } from '../../lost-epoch.ts'
+import { keepOwnViews } from '../../registered.ts'
 import { keepRunning, patchStep } from '../../repairs.ts'
 import { epochOf, replicasOf } from '../../seen-replicas.ts'
 
@@ -72,10 +73,10 @@ export const leaderMatchesEpoch = defineCheck({
     },
   },
   unchanged: ['node', 'epoch'],
-  run({ target, options, facts, available, report, unknown, notApplicable }) {
+  run({ target, nodes, options, facts, available, report, unknown, notApplicable }) {
     const stored = facts.epoch
     if (stored === null) return notApplicable('the key does not exist: see consistency/partition-has-epoch')
-    const views = freshViews(available('views'), options.maxAgeMs)
+    const views = freshViews(keepOwnViews(nodes, available('views')), options.maxAgeMs)
     const replicas = replicasOf(views, Number(target.id))
     const witness = findEpochWitness(replicas)
     if (views.size === 0) return unknown('no admin node has a fresh view of the partitions')

@@ -9,6 +9,8 @@ import {
 import { epochKey } from '@restate-preflight/core/model'
 import { storeIsBehind } from '../../causes.ts'
 import { findEpochWitness, stepsToRebuildEpoch } from '../../lost-epoch.ts'
+import { keepOwnViews } from '../../registered.ts'
+import { keepRunning } from '../../repairs.ts'
 import { replicasOf } from '../../seen-replicas.ts'
 import { partitionsCannotBeReplicated } from '../../shortfall.ts'
 
@@ -50,6 +52,7 @@ export const partitionHasEpoch = defineCheck({
         '{key} {key|does|do} not exist, but the running replicas of {partition|partition|partitions} {partition} have had a leader.',
       impact:
         'The current leaders keep working, but no other node can take over. After a restart, Restate counts the epochs from the start again, and servers can exit.',
+      fix: [keepRunning, 'Write {key} back with the commands that the finding prints.'],
     },
     'replica-set-invalid': {
       summary: '{partition|Partition|Partitions} {partition} {partition|has|have} lost the list of replicas',
@@ -69,7 +72,7 @@ export const partitionHasEpoch = defineCheck({
       ],
     },
   },
-  run({ target, facts, available, report }) {
+  run({ target, nodes, facts, available, report }) {
     const { epoch } = facts
     const key = epochKey(Number(target.id))
     const targets: readonly Target[] = [target, { kind: 'metadata-key', id: key }]
@@ -78,7 +81,7 @@ export const partitionHasEpoch = defineCheck({
       if (epoch.current.version === 0) report('replica-set-invalid', data, { targets })
       return
     }
-    const replicas = replicasOf(available('views'), Number(target.id))
+    const replicas = replicasOf(keepOwnViews(nodes, available('views')), Number(target.id))
     // Restate places no partition while it cannot place all its replicas.
     if (findEpochWitness(replicas) === undefined)
       return report('epoch-missing', data, { targets, follows: [partitionsCannotBeReplicated] })

@@ -11,6 +11,7 @@ import { canCreateLogs } from '@restate-preflight/core/helpers'
 import type { PartitionTable } from '@restate-preflight/core/model'
 import { isNotLocated, storeIsBehind, wasEdited } from '../../causes.ts'
 import { unlocatedServers } from '../../locations.ts'
+import { keepOwnViews } from '../../registered.ts'
 import { replicasOf } from '../../seen-replicas.ts'
 import { logsCannotBeReplicated, logShortfall } from '../../shortfall.ts'
 import { correctByHand, keepRunning } from '../../repairs.ts'
@@ -86,7 +87,7 @@ export const partitionHasLog = defineCheck({
       fix: correctLogId,
     },
   },
-  run({ target, facts, available, lifecycle, report }) {
+  run({ target, nodes, facts, available, lifecycle, report }) {
     const { byId, byLog } = assignments(facts.table)
     const { logs, register } = facts
     const causes = (): readonly Cause[] => {
@@ -98,7 +99,7 @@ export const partitionHasLog = defineCheck({
       return unlocated.length === 0 ? [{ check: cause, target }] : unlocated.map(isNotLocated)
     }
     const hasRecords = (): boolean =>
-      replicasOf(available('views'), Number(target.id)).some(
+      replicasOf(keepOwnViews(nodes, available('views')), Number(target.id)).some(
         ({ replica }) => BigInt(replica.lastAppliedLsn ?? 0) > 0n,
       )
     for (const log of new Set(byId.get(target.id)?.map(({ logId }) => logId))) {
