@@ -120,6 +120,8 @@ describe(`three nodes in ${selectedDriver()}`, () => {
     await run(`wait --for degraded --timeout 2m ${at}`, 0, /degraded/)
     await run(`check --record ${checked} -o pretty -o json=report.json`, 1, /restate-2/)
     await run(`can-i stop restate-1 ${at}`, 5, /No/)
+    await run(`can-i restart restate-1 ${at}`, 5, /No/)
+    await run(`can-i upgrade restate-1 --to 1.4.0 ${at}`, 5, /No/)
     await run(`diff before.json.gz @${cluster.addresses[0]}`, 0, /node-alive/)
     await run('waiver add health/node-alive --from report.json --for 1d --reason disk', 0, /node-alive/)
     const [id] = /node-alive-N\d/.exec(await run('waiver list --from report.json', 0, /disk/)) ?? []
@@ -209,7 +211,7 @@ it('the server shows that it ignores a setting', async () => {
 it('only commands that read nothing from a cluster are left', async () => {
   const manifest = await readFile(fixture('node_modules/restate-preflight/oclif.manifest.json'), 'utf8')
   const names = Object.keys((JSON.parse(manifest) as { commands: object }).commands).map((id) =>
-    id.replace(':', ' '),
+    id.replaceAll(':', ' '),
   )
   const left = names.filter((name) => !lines.some((line) => `${line} `.startsWith(`${name} `)))
   expect(new Set(left.map((name) => name.split(' ')[0]))).toEqual(

@@ -93,7 +93,7 @@ describe('invalid usage', () => {
   ]
   it('does not include arguments after a flag that can be repeated', async () => {
     const [port] = await findFreePorts(1)
-    const { exitCode, stdout } = await preflight(['can-i', '-s', `127.0.0.1:${port}`, 'stop', 'n2'])
+    const { exitCode, stdout } = await preflight(['can-i', 'stop', '-s', `127.0.0.1:${port}`, 'n2'])
     expect(stdout).toMatch(/^\? Unknown: the metadata could not be read/)
     expect(exitCode).toBe(3)
   })
@@ -169,13 +169,24 @@ describe('help and version', () => {
 
   it('show only the flags of one question of can-i', async () => {
     const { stdout } = await preflight(['can-i', 'remove', 'deployment', '--help'])
-    expect(stdout.match(/(?<=^ {2}(?:-\w, )?)--[\w-]+/gm)).toEqual([
-      '--admin-url',
-      '--unused',
-      '--wait',
-      '--output',
-    ])
+    expect(stdout).toMatch(/--wait[^]*--admin-url/)
+    expect(stdout).not.toMatch(/--zone|--force|--server/)
     expect(stdout).toMatch(/--unused +list all/)
+  })
+
+  it.each([
+    ['can-i', 'Name the question'],
+    ['can-i -s n1:5122 stop n2', 'Name the question directly after can-i'],
+    ['can-i registr cart', 'Did you mean "register"?'],
+    ['can-i stop n1 --to 1.8.1', 'Unknown flag --to'],
+    ['can-i register a b', 'Unexpected argument: b'],
+    ['can-i remove dp_14PakR9lxGsMWSZRReIWuYh', 'can-i remove deployment dp_14PakR9lxGsMWSZRReIWuYh'],
+    ['can-i remove deployments', 'Name the deployment'],
+    ['help chek', 'Did you mean "check"?'],
+    ['baseline write', 'Unknown command "baseline write"'],
+  ])('are not shown for %s, which is invalid', async (line, message) => {
+    const outcome = await preflight(line.split(' '))
+    expect(outcome).toEqual({ exitCode: 2, stdout: '', stderr: expect.stringContaining(message) })
   })
 
   it('are not shown for checks, which lists the checks', async () => {

@@ -3,7 +3,6 @@ import { preflight, problems, type Report } from '../../src/preflight.ts'
 import { release } from './release.ts'
 import { expectDescribed } from '../../src/schemas.ts'
 
-/** The unit tests of `packages/cli/src/compat` have each flag and setting. These tests show that the command uses the translation. */
 describe('what was written for 5edecae', () => {
   const files = release('5edecae')
   const { path } = files
@@ -26,13 +25,8 @@ describe('what was written for 5edecae', () => {
 
   describe('reports', () => {
     it('are compared', async () => {
-      const { stdout, stderr } = await preflight([
-        'diff',
-        path('healthy.report.json'),
-        path('down.report.json.gz'),
-      ])
+      const { stdout } = await preflight(['diff', path('healthy.report.json'), path('down.report.json.gz')])
       expect(stdout).toContain('No answer from N3')
-      expect(stderr).toContain('has the report format 1')
     })
 
     it('decide a gate', async () => {
@@ -76,52 +70,26 @@ describe('what was written for 5edecae', () => {
       expect(lost).toEqual([])
     })
 
-    it('are the source of waivers, which the earlier commands manage', async () => {
+    it('are the source of waivers', async () => {
       const waiver = (...args: readonly string[]) =>
         preflight(['waiver', ...args, '--waivers', path('new.yaml')])
       const expires = new Date(Date.now() + 86_400_000).toISOString().replace(/\.\d+/u, '')
       const from = ['--from', path('down.report.json')]
-      await waiver('add', 'health/node-alive', ...from, '--reason', 'in repair', '--expires', expires)
+      await waiver('add', 'health/node-alive', ...from, '--reason', 'in repair', '--until', expires)
       expect(files.text('new.yaml')).toContain('fingerprint: health/node-alive:no-answer:node=N3')
       expect(files.text('new.yaml')).toContain(`expires: ${expires}`)
-      expect(await waiver('expire', 'node-alive-N3')).toMatchObject({ exitCode: 0 })
+      expect(await waiver('remove', 'node-alive-N3')).toMatchObject({ exitCode: 0 })
       expect(files.text('new.yaml')).not.toContain('node-alive')
     })
   })
 
-  it('waiver prune removes expired and unused waivers, but not in a dry run', async () => {
-    const day = new Date(Date.now() + 86_400_000).toISOString().slice(0, 10)
-    const waivers = Object.entries({ expired: '2020-01-01', unused: day, used: day }).map(
-      ([id, expires]) => `  - { id: ${id}, check: health/node-alive, reason: test, expires: ${expires} }\n`,
+  it('a baseline accepts only its findings as a waiver file', async () => {
+    const alive = ['check', 'health/node-alive', ...down, '--waivers']
+    const empty = JSON.stringify({ ...files.json<object>('baseline.json'), findings: [] })
+    expect(await preflight([...alive, path('baseline.json')])).toMatchObject({ exitCode: 0 })
+    expect(await preflight([...alive, files.write('empty.json', empty)])).toMatchObject({ exitCode: 1 })
+    expect((await preflight(['waiver', 'list', '--waivers', path('baseline.json')])).stdout).toContain(
+      'health/node-alive',
     )
-    const file = files.write('prune.yaml', `waivers:\n${waivers.join('')}`)
-    const entries = [{ id: 'unused', state: 'unused' }]
-    const report = JSON.stringify({ ...files.json<object>('down.report.json'), waivers: { file, entries } })
-    const prune = ['waiver', 'prune', '--waivers', file, '--from', files.write('uses.json', report)]
-    expect((await preflight([...prune, '--dry-run'])).stdout).toContain('would remove expired, unused.')
-    expect((await preflight(prune)).stdout).toContain('removed expired, unused.')
-    expect(files.text('prune.yaml').match(/id: \w+/gu)).toEqual(['id: used'])
-  })
-
-  describe('baselines', () => {
-    const alive = ['check', 'health/node-alive', ...down]
-
-    it('do not accept new findings', async () => {
-      await preflight(['baseline', 'write', '--from', path('healthy.report.json'), '-o', path('empty.json')])
-      const outcome = await preflight([...alive, '--baseline', path('empty.json'), '--gate-on', 'new'])
-      expect(outcome.exitCode).toBe(1)
-    })
-
-    it('are written and shown as before', async () => {
-      const { stdout } = await preflight(['baseline', 'write', path('down.report.json')])
-      expect(JSON.parse(stdout)).toEqual(files.json('baseline.json'))
-      const shown = await preflight(['baseline', 'show', path('baseline.json')])
-      expect(shown.stdout).toContain('high health/node-alive No answer from N3')
-    })
-  })
-
-  it('a removed command exits with 2', async () => {
-    const outcome = await preflight(['report', 'sign', path('down.report.json')])
-    expect(outcome).toMatchObject({ exitCode: 2, stdout: '', stderr: expect.stringContaining('cosign') })
   })
 })

@@ -50,7 +50,14 @@ describe('the installed package keeps what earlier releases offered:', () => {
         ])
       )
     }
-    expect(lost(surface.commands, flagsOf)).toEqual([])
+    // The flags of `can-i` belong to its questions.
+    const flagsBelow = (name: string) =>
+      Object.keys(commands)
+        .filter((id) => id.startsWith(`${name}:`))
+        .flatMap((id) => flagsOf(id) ?? [])
+    expect(lost(surface.commands, (name) => (name === 'can-i' ? flagsBelow(name) : flagsOf(name)))).toEqual(
+      [],
+    )
   })
 
   it('check IDs', async () => {

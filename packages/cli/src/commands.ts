@@ -1,6 +1,13 @@
 import Autocomplete from './commands/autocomplete.ts'
 import Calls from './commands/calls/calls.ts'
 import CanI from './commands/can-i/can-i.ts'
+import CanIConfigure from './commands/can-i/can-i-configure.ts'
+import CanIRegister from './commands/can-i/can-i-register.ts'
+import CanIRemove from './commands/can-i/can-i-remove.ts'
+import CanIRemoveDeployment from './commands/can-i/can-i-remove-deployment.ts'
+import CanIRestart from './commands/can-i/can-i-restart.ts'
+import CanIStop from './commands/can-i/can-i-stop.ts'
+import CanIUpgrade from './commands/can-i/can-i-upgrade.ts'
 import Capture from './commands/capture/capture.ts'
 import Check from './commands/check.ts'
 import ChecksList from './commands/checks-list.ts'
@@ -42,6 +49,13 @@ export const commands = {
   autocomplete: Autocomplete,
   calls: Calls,
   'can-i': CanI,
+  'can-i:configure': CanIConfigure,
+  'can-i:register': CanIRegister,
+  'can-i:remove': CanIRemove,
+  'can-i:remove:deployment': CanIRemoveDeployment,
+  'can-i:restart': CanIRestart,
+  'can-i:stop': CanIStop,
+  'can-i:upgrade': CanIUpgrade,
   capture: Capture,
   check: Check,
   'checks:list': ChecksList,

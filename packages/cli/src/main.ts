@@ -1,9 +1,10 @@
 import { setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net'
 import { join } from 'node:path'
+import { run } from '@oclif/core/run'
 import { settings } from '@oclif/core/settings'
 import manifest from '../package.json' with { type: 'json' }
 import type { Interfaces } from '@oclif/core'
-import { runCommandLine } from './dispatch/command-line.ts'
+import { commands } from './commands.ts'
 import { withRestateFlags } from './flags/restate-flags.ts'
 import { exitOnUncaughtErrors, reportEarlyExit } from './running/unexpected-end.ts'
 import { describeError, exitCodeFor } from './running/errors.ts'
@@ -32,13 +33,14 @@ export const main = async (typed: readonly string[]): Promise<void> => {
   const root = { root: join(import.meta.dirname, '..'), pjson: manifest as Interfaces.PJSON }
   const fail = (error: unknown): void => {
     const exitCode = exitCodeFor(error)
-    if (exitCode !== 0) process.stderr.write(describeError(error, argv, standardStreams().stderr))
+    if (exitCode !== 0)
+      process.stderr.write(describeError(error, argv, standardStreams().stderr, Object.keys(commands)))
     // If the verdict is already known, its exit code is kept. A later error, for example while writing a report, only changes an exit
     // code of 0.
     process.exitCode ||= exitCode
   }
   try {
-    await runCommandLine(argv, root)
+    await run([...argv], root)
   } catch (error) {
     fail(error)
   }

@@ -1,34 +1,13 @@
 import { describe, expect, it } from 'vitest'
 import type { DeploymentFlags } from '../src/flags/deployment-flags.ts'
-import { deploymentQuestion } from '../src/commands/can-i/deployment-question.ts'
-import { subjectOf } from '../src/commands/can-i/subject.ts'
+import { askToRegister, askToRemove } from '../src/commands/can-i/deployment-question.ts'
 
-const questionIn = (line: string, flags: DeploymentFlags = {}, adminUrl: string | null = null) =>
-  deploymentQuestion(subjectOf(line.split(' '), flags, false), flags, adminUrl)
+const questionIn = (line: string, flags: DeploymentFlags = {}, adminUrl: string | null = null) => {
+  const [, question, name] = /^(register|remove deployment) ?(.+)?$/.exec(line) ?? []
+  return question === 'register' ? askToRegister(name, flags, adminUrl) : askToRemove(name, flags)
+}
 
 describe('the arguments of can-i', () => {
-  it.each([
-    ['remove deployment', 'nodes', ['deployment']],
-    ['remove deployment n2', 'nodes', ['deployment', 'n2']],
-    ['remove deployment,http://n2:5122', 'nodes', ['deployment,http://n2:5122']],
-    ['stop deployment dp_1', 'nodes', ['deployment', 'dp_1']],
-    ['remove dp_1', 'nodes', ['dp_1']],
-    ['remove deployments', 'nodes', ['deployments']],
-    ['remove deployment dp_1', 'deployment', ['dp_1']],
-    ['remove deployments dp_1', 'deployment', ['dp_1']],
-    ['remove dp_14PakR9lxGsMWSZRReIWuYh', 'deployment', ['dp_14PakR9lxGsMWSZRReIWuYh']],
-    ['remove deployment http://cart:9080', 'deployment', ['http://cart:9080']],
-  ])('"%s" are about %s', (line, about, names) => {
-    expect(subjectOf(line.split(' '), {}, true)).toMatchObject({ about, names })
-  })
-
-  it('are about deployments with --unused, although there are nodes to ask', () => {
-    expect(subjectOf(['remove', 'deployments'], { unused: true }, true)).toMatchObject({
-      about: 'deployment',
-      names: [],
-    })
-  })
-
   it('keep secrets out of the question', () => {
     const flags = { 'extra-header': ['X-Key=a=b', 'Authorization: Bearer c'], accept: ['public:A, public:B'] }
     expect(questionIn('register http://cart?key=1', flags)).toMatchObject({
@@ -78,17 +57,14 @@ describe('the arguments of can-i', () => {
       { 'gcp-id-token': true },
       '--gcp-id-token is only for a URL',
     ],
-    ['registr cart', {}, 'Did you mean "register"?'],
     ['register', {}, 'Name the deployment'],
-    ['register a b', {}, 'takes one deployment'],
+    ['register http://cart/***5d41c0a7/', {}, 'Use the whole address'],
     ['register manifest.json', {}, 'To ask about a file, use --manifest manifest.json.'],
-    ['register cart', { zone: 'a' }, '--zone is only for nodes'],
     ['register cart', { accept: ['all'] }, 'Invalid value for --accept: "all"'],
     ['register cart', { 'extra-header': ['s3cr3t'] }, 'Invalid value for --extra-header. Use'],
     ['register cart', { 'assume-role-arn': 'arn:x' }, 'only for an ARN'],
     ['register', { manifest: 'missing.json' }, 'Cannot read the manifest missing.json'],
     ['register', { manifest: '/dev/zero' }, 'larger than 16 MiB'],
-    ['stop n1', { breaking: true }, '--breaking is only for can-i register'],
     ['remove deployment', {}, 'Name the deployment'],
     ['remove deployment dp_1', { unused: true }, 'but not both'],
   ])('"%s" with %j are refused', (line, flags, message) => {

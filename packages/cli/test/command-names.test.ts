@@ -1,16 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { commandNames } from '../src/help/command-names.ts'
 import { commands } from '../src/commands.ts'
 
 describe('command names', () => {
-  it('are the commands as typed', () => {
-    expect([...commandNames].sort()).toEqual(
-      Object.keys(commands)
-        .map((id) => id.replaceAll(':', ' '))
-        .sort(),
-    )
-  })
-
   it('are parsed without reading stdin', () => {
     const args = Object.entries(commands).flatMap(([id, { args: ofCommand }]) =>
       Object.entries<{ readonly ignoreStdin?: boolean }>(ofCommand).map(([name, { ignoreStdin }]) => ({

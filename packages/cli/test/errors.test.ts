@@ -4,11 +4,16 @@ import { PreflightError } from '@restate-preflight/core'
 import { errorCatalogue } from '@restate-preflight/core/host'
 import { describe, expect, it } from 'vitest'
 import { commands } from '../src/commands.ts'
-import { describeError } from '../src/running/errors.ts'
+import { describeError as describeWith } from '../src/running/errors.ts'
+import { explainUnknownCommand } from '../src/help/unknown-command.ts'
 import { explainedPage, explainedWords } from '../src/help/explained-pages.ts'
 import { manualPage } from '../src/help/manual.ts'
 
 const plain = { isTerminal: false, width: 100, color: false }
+const ids = Object.keys(commands)
+const describeError = (error: unknown, argv: readonly string[], stream: typeof plain): string =>
+  describeWith(error, argv, stream, ids)
+const notFound = (id: string): CLIError => explainUnknownCommand(id, ids)
 
 describe('an error on stderr', () => {
   it('does not let a name control the terminal or the pipeline', () => {
@@ -84,25 +89,27 @@ describe('invalid usage', () => {
     [
       'a missing flag',
       ['wait'],
-      'The following error occurred:\n  Missing required flag for\nSee more help with --help',
+      new CLIError('The following error occurred:\n  Missing required flag for\nSee more help with --help'),
       ['Missing required flag --for', '→ Show the help: `restate-preflight wait --help`'],
     ],
     [
       'a missing argument',
       ['diff', 'a.json'],
-      'Missing 1 required arg:\nafter  a file\n\nNote: --address, --output allow multiple values. Because of this …',
+      new CLIError(
+        'Missing 1 required arg:\nafter  a file\n\nNote: --address, --output allow multiple values. Because of this …',
+      ),
       ['Missing 1 required arg:', 'after  a file', '→ Show the help: `restate-preflight diff --help`'],
     ],
     [
       'an argument of a command that has none',
       ['config', 'validate', 'a.yaml'],
-      'command config:validate:a.yaml not found',
+      notFound('config:validate:a.yaml'),
       ['Unexpected argument: a.yaml', '→ Show the help: `restate-preflight config validate --help`'],
     ],
     [
       'a misspelled command',
       ['checks', 'lst'],
-      'command checks:lst not found',
+      notFound('checks:lst'),
       [
         'Unknown command "checks lst". Did you mean "checks list"?',
         '→ Show the help: `restate-preflight help`',
@@ -111,7 +118,7 @@ describe('invalid usage', () => {
     [
       'a misspelled command below another one',
       ['history', 'shw', '4f1c'],
-      'command history:shw:4f1c not found',
+      notFound('history:shw:4f1c'),
       [
         'Unknown command "history shw". Did you mean "history show"?',
         '→ Show the help: `restate-preflight history --help`',
@@ -120,7 +127,7 @@ describe('invalid usage', () => {
     [
       'the beginning of a command',
       ['plan', 'rolling'],
-      'command plan:rolling not found',
+      notFound('plan:rolling'),
       [
         'Unknown command "plan rolling". Did you mean "plan rolling-restart"?',
         '→ Show the help: `restate-preflight help`',
@@ -129,7 +136,7 @@ describe('invalid usage', () => {
     [
       'a part of a command',
       ['plan', 'restart'],
-      'command plan:restart not found',
+      notFound('plan:restart'),
       [
         'Unknown command "plan restart". Did you mean "plan rolling-restart"?',
         '→ Show the help: `restate-preflight help`',
@@ -138,20 +145,20 @@ describe('invalid usage', () => {
     [
       'the command for the task audit',
       ['audit'],
-      'command audit not found',
+      notFound('audit'),
       ['Unknown command "audit". Did you mean "check audit"?', '→ Show the help: `restate-preflight help`'],
     ],
     [
       'the command for the task rollback',
       ['rollback'],
-      'command rollback not found',
+      notFound('rollback'),
       [
         'Unknown command "rollback". Did you mean "verify -o sh=rollback.sh"?',
         '→ Show the help: `restate-preflight help`',
       ],
     ],
-  ])('names %s', (_, argv, message, lines) => {
-    const text = describeError(new CLIError(message), argv, plain)
+  ])('names %s', (_, argv, error, lines) => {
+    const text = describeError(error, argv, plain)
     expect(text.split('\n').map((line) => line.trim())).toEqual([
       '✗ RP1007 invalid usage',
       ...lines,
@@ -186,8 +193,8 @@ describe('a URL in the wrong place', () => {
       noCheck('http://a'),
       ['check --admin-url http://a', 'check --address http://a', 'can-i register http://a'],
     ],
-    ['http://a:9080', new CLIError('command http://a:9080 not found'), ['can-i register http://a:9080']],
-    ['status a:9070', new CLIError('command status:a:9070 not found'), ['status --admin-url a:9070']],
+    ['http://a:9080', notFound('http://a:9080'), ['can-i register http://a:9080']],
+    ['status a:9070', notFound('status:a:9070'), ['status --admin-url a:9070']],
     ['can-i remove http://a:9080', unknownWord('http://a:9080'), ['can-i remove deployment http://a:9080']],
     [
       'can-i remove http://a --admin-url http://b',
@@ -199,7 +206,7 @@ describe('a URL in the wrong place', () => {
       noCheck('a:9070'),
       ['check pre-deploy --admin-url a:9070 --fail-on low --config=c.yaml'],
     ],
-    ['wait a:5122', new CLIError('command wait:a:5122 not found'), ['wait --address a:5122 --for serving']],
+    ['wait a:5122', notFound('wait:a:5122'), ['wait --address a:5122 --for serving']],
     [
       'wait --for=provisioned a:5122',
       new CLIError('Unexpected argument: a:5122'),
@@ -212,10 +219,10 @@ describe('a URL in the wrong place', () => {
       ['gate --admin-url a:9070 --tls-ca ca.pem -- COMMAND'],
     ],
     ['serve --listen a:9070 x', new CLIError('Unexpected argument: x'), ['serve --help']],
-    ['can-i remove a:5122', unknownWord('a:5122'), ['can-i --help']],
-    ['can-i stop http://a', unknownWord('http://a'), ['can-i --help']],
+    ['can-i remove a:5122', unknownWord('a:5122'), ['can-i remove --help']],
+    ['can-i stop http://a', unknownWord('http://a'), ['can-i stop --help']],
     ['can-i http://a', unknownWord('http://a'), ['can-i register http://a']],
-    ['status x -s a:5122', new CLIError('command status:x not found'), ['status --help']],
+    ['status x -s a:5122', notFound('status:x'), ['status --help']],
   ])('in %s gets its commands', (line, error, expected) => {
     expect(describeError(error, line.split(' '), plain).match(/(?<=`restate-preflight )[^`]+/g)).toEqual(
       expected,

@@ -44,12 +44,13 @@ describe('a restate-preflight command in the output', () => {
     )
   })
 
-  it.each(Object.entries(commands))('has only flags of the command %s', (id, { flags = {} }) => {
+  // `can-i` is always followed by a question.
+  it.each(Object.entries(commands).filter(([id]) => id !== 'can-i'))('has only flags of the command %s', (id, { flags = {} }) => {
     const known = Object.entries<{ readonly char?: string }>(flags).flatMap(([name, { char }]) => [
       `--${name}`,
       ...(char === undefined ? [] : [`-${char}`]),
     ])
-    const added = withFlags(`restate-preflight ${id.replace(':', ' ')}`, all).match(/(?<= )--?\w[\w-]*/g)
+    const added = withFlags(`restate-preflight ${id.replaceAll(':', ' ')}`, all).match(/(?<= )--?\w[\w-]*/g)
     expect(known).toEqual(expect.arrayContaining(added ?? []))
   })
 })

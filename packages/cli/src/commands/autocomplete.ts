@@ -25,6 +25,8 @@ export default class Autocomplete extends PreflightCommand {
 
   override async run(): Promise<void> {
     const { args } = await this.parse(Autocomplete)
-    this.log(`${args.shell === 'zsh' ? zshSetup : ''}${completionScript(this.config.commands)}`)
+    this.log(
+      `${args.shell === 'zsh' ? zshSetup : ''}${completionScript(this.config.commands.filter(({ hidden }) => !hidden))}`,
+    )
   }
 }

@@ -8,6 +8,8 @@ import { prepare } from '../plugins/prepare.ts'
 import { standardStreams } from '../output/streams.ts'
 
 export default class ChecksList extends PreflightCommand {
+  /** `checks` has only this command. */
+  static override hiddenAliases = ['checks']
   static override summary = 'List the checks of all loaded plugins.'
   static override examples = [
     '<%= config.bin %> checks list',

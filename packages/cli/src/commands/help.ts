@@ -1,5 +1,6 @@
 import * as Args from '@oclif/core/args'
 import { Command } from '@oclif/core/command'
+import { TaskHelp } from '../help/task-help.ts'
 
 export default class Help extends Command {
   static override summary = 'Show help for a command.'
@@ -11,7 +12,6 @@ export default class Help extends Command {
 
   override async run(): Promise<void> {
     const { argv } = await this.parse(Help)
-    const { TaskHelp } = await import('../help/task-help.ts')
-    await new TaskHelp(this.config).showHelp(argv.map(String))
+    await new TaskHelp(this.config).showHelp([...argv.map(String), '--help'])
   }
 }

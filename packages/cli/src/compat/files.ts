@@ -1,8 +1,7 @@
 import { type Config, PreflightError } from '@restate-preflight/core'
-import { parseReport, type Report, type WaiverSet } from '@restate-preflight/engine'
+import { parseReport, type Report } from '@restate-preflight/engine'
+import { notify } from '../output/notices.ts'
 import { unknownToWriter } from './added-checks.ts'
-import { baselineFile, gatesOnNew } from './earlier-settings.ts'
-import { deprecated } from './notice.ts'
 import type { ReportV1 } from './report-v1.ts'
 
 const upgraded = new WeakSet<Report>()
@@ -15,7 +14,6 @@ export const parseAnyReport = async (text: string, file: string): Promise<Report
   const current = /"schemaVersion":\s*"1\./u.test(text) ? await upgradedText(text, file) : null
   const report = parseReport(current ?? text, file)
   if (current === null) return report
-  deprecated(`${file} has the report format 1`, 'Write a new report with: check -o json=FILE')
   upgraded.add(report)
   return report
 }
@@ -47,26 +45,8 @@ export const expectedIn = (
   const lacking = wanted.filter((id) => later.includes(id) && !named.includes(id))
   // If the report knows none of the selected checks, it says nothing about them.
   if (lacking.length === 0 || lacking.length === wanted.length) return wanted
-  deprecated(
-    `the report is from an earlier release, and lacks ${lacking.join(', ')}`,
-    'The gate decides without them.',
+  notify(
+    `The report is from an earlier release, and lacks ${lacking.join(', ')}. The gate decides without them.`,
   )
   return wanted.filter((id) => !lacking.includes(id))
-}
-
-/**
- * Adds the findings of the baseline to the waivers, if only new findings can fail the gate.
- * @throws PreflightError RP1201, RP1225 or RP1226.
- */
-export const withBaseline = async (
-  waivers: WaiverSet | undefined,
-  profile: string,
-  readText: (file: string) => Promise<string>,
-): Promise<WaiverSet | undefined> => {
-  const file = baselineFile()
-  if (file === undefined) return waivers
-  const { parseBaseline, waiversIn } = await import('./baseline.ts')
-  const baseline = parseBaseline(await readText(file), file)
-  if (!gatesOnNew(profile)) return waivers
-  return { file: waivers?.file ?? file, waivers: [...(waivers?.waivers ?? []), ...waiversIn(baseline)] }
 }

@@ -1,8 +1,6 @@
 import type { Action, Finding } from '@restate-preflight/core'
 import { isRecord } from '@restate-preflight/core/host'
 import { type Report, reportSchemaVersion } from '@restate-preflight/engine'
-import { knownInBaseline } from './baseline.ts'
-import { gatesOnNew } from './earlier-settings.ts'
 
 interface FindingV1 extends Omit<Finding, 'key' | 'summary' | 'details' | 'actions' | 'waiver'> {
   readonly symptom: string
@@ -55,22 +53,27 @@ export const upgradeReport = ({ baseline: _, ...report }: ReportV1): Report => {
     },
     waivers: waivers && { file: waivers.file, entries: waivers.entries },
     checks: withActions(report.checks),
-    findings: report.findings.map((finding) => upgradeFinding(finding, gatesOnNew(run.profile))),
+    findings: report.findings.map(upgradeFinding),
     errors: withActions(report.errors),
   }
 }
 
-const upgradeFinding = (
-  { symptom, required, current, action, docs: _, waived, baseline, ...rest }: FindingV1,
-  acceptsKnown: boolean,
-): Finding => ({
+const upgradeFinding = ({
+  symptom,
+  required,
+  current,
+  action,
+  docs: _,
+  waived,
+  baseline: __,
+  ...rest
+}: FindingV1): Finding => ({
   ...rest,
   key: null,
   summary: symptom,
   details: `Required: ${required}. Found: ${current}.`,
   actions: actionsOf(action),
-  waiver:
-    waived ?? (acceptsKnown && baseline === 'unchanged' ? { id: 'baseline', ...knownInBaseline } : null),
+  waiver: waived ?? null,
 })
 
 const actionsOf = (text: unknown): readonly Action[] =>

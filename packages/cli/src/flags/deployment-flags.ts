@@ -6,88 +6,80 @@ const helpGroup = 'DEPLOYMENT'
 /** The flags of `can-i register`. Those for the endpoint have the same names as in `restate deployments register`. */
 export const registerFlags = {
   manifest: Flags.string({
-    description: 'for register: a running copy of the new code, or its saved response to GET /discover',
+    description: 'a running copy of the new code, or its saved response to GET /discover',
     helpValue: 'URL|FILE',
     helpGroup,
   }),
   accept: Flags.string({
     ...repeatable,
     description:
-      'accept a consequence that the answer names, for example public:Cart, short-calls or check:ID; for configure: accept the problem of this key',
+      'accept a consequence that the answer names, for example public:Cart, short-calls or check:ID',
     helpValue: 'NAME',
     helpGroup,
   }),
   'used-within': Flags.string({
-    description: 'for register: protect the callers that have called within this time (default: 1d)',
+    description: 'protect the callers that have called within this time (default: 1d)',
     helpValue: 'TIME',
     helpGroup,
   }),
   'replay-on': Flags.string({
     description:
-      'for register: replay the calls that are pinned to the address on this copy of the new code; code outside of steps does run',
+      'replay the calls that are pinned to the address on this copy of the new code; code outside of steps does run',
     helpValue: 'URL',
     helpGroup,
   }),
   'risk-executing-steps': Flags.boolean({
-    description: 'for --replay-on: also replay on an SDK that is not tested, which may execute steps',
+    description: 'also replay on an SDK that is not tested, which may execute steps',
     dependsOn: ['replay-on'],
     helpGroup,
   }),
   'extra-header': Flags.string({
     ...repeatable,
-    description: 'for register: a header that Restate sends to the endpoint; may be repeated',
+    description: 'a header that Restate sends to the endpoint; may be repeated',
     helpValue: 'NAME=VALUE',
     helpGroup,
   }),
   'use-http1.1': Flags.boolean({
-    description: 'for register: the endpoint only supports HTTP/1.1',
+    description: 'the endpoint only supports HTTP/1.1',
     helpGroup,
   }),
   'assume-role-arn': Flags.string({
-    description: 'for register: the role with which Restate calls the Lambda function',
+    description: 'the role with which Restate calls the Lambda function',
     helpValue: 'ARN',
     helpGroup,
   }),
   'gcp-id-token': Flags.boolean({
-    description: 'for register: Restate sends a Google ID token, for example to Cloud Run',
+    description: 'Restate sends a Google ID token, for example to Cloud Run',
     helpGroup,
   }),
   'gcp-audience': Flags.string({
-    description: 'for register: the audience of the ID token (default: the origin of the URL)',
+    description: 'the audience of the ID token (default: the origin of the URL)',
     helpValue: 'AUDIENCE',
     helpGroup,
   }),
   'gcp-impersonate-service-account': Flags.string({
-    description: 'for register: the service account that the ID token is for',
+    description: 'the service account that the ID token is for',
     helpValue: 'EMAIL',
     helpGroup,
   }),
   'tunnel-name': Flags.string({
-    description: 'for register: the tunnel through which Restate Cloud reaches the URL',
+    description: 'the tunnel through which Restate Cloud reaches the URL',
     helpValue: 'NAME',
     helpGroup,
   }),
   metadata: Flags.string({
     ...repeatable,
-    description: 'for register: metadata of the deployment; may be repeated',
+    description: 'metadata of the deployment; may be repeated',
     helpValue: 'NAME=VALUE',
     helpGroup,
   }),
   breaking: Flags.boolean({
-    description: 'for register: the registration may change the type of a service',
+    description: 'the registration may change the type of a service',
     helpGroup,
   }),
   force: Flags.boolean({
-    description: 'for register: whether the registration will overwrite a deployment at the same address',
+    description: 'whether the registration will overwrite a deployment at the same address',
     allowNo: true,
-    helpGroup,
-  }),
-}
-
-/** The flags of `can-i remove deployment`. */
-export const removalFlags = {
-  unused: Flags.boolean({
-    description: 'for remove deployment: list all deployments that can be removed',
     helpGroup,
   }),
 }

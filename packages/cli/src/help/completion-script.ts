@@ -10,7 +10,9 @@ export const completionScript = (commands: readonly CompletedCommand[]): string 
   const next = [...nextWords(commands)].map(
     ([typed, words]) => `'${typed}') words='${[...words].join(' ')}' ;;`,
   )
-  const flags = commands.map(({ id, flags }) => {
+  // The first pattern that matches applies, so `can-i stop` must come before `can-i`.
+  const longestFirst = commands.toSorted((a, b) => b.id.length - a.id.length)
+  const flags = longestFirst.map(({ id, flags }) => {
     const typed = id.replaceAll(':', ' ')
     const names = Object.keys(flags).map((name) => `--${name}`)
     return `'${typed}' | '${typed} '*) words='${names.join(' ')}' ;;`

@@ -1,11 +1,8 @@
 import type { Command } from '@oclif/core/command'
-import { CommandHelp, Help } from '@oclif/core/help'
+import { CommandHelp, Help, normalizeArgv } from '@oclif/core/help'
 import { capitalized } from '@restate-preflight/core/host'
 import { advanced } from '../flags/flags.ts'
-import { type QuestionHelp, questionIn, questions } from './questions.ts'
 import { commandGroups, firstExamples, firstTasks } from './tasks.ts'
-
-const exitCodes = 'can-i changes nothing. Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.'
 
 /** What the commands take after `--`. */
 const trailing: Readonly<Record<string, string>> = { gate: '[-- COMMAND]', verify: '[-- COMMAND]' }
@@ -68,12 +65,12 @@ class ExamplesFirst extends CommandHelp {
   }
 }
 
-/** The help of oclif, with the commands grouped by task and a page for each question of `can-i`. */
+/** The help of oclif, with the commands grouped by task. */
 export class TaskHelp extends Help {
   protected override CommandHelpClass: typeof CommandHelp = ExamplesFirst
 
   /** The screen of the bare command. */
-  showWelcome(): void {
+  private showWelcome(): void {
     const { bin } = this.config
     this.print(
       'Checks a Restate cluster, and whether a change to it is safe.',
@@ -88,11 +85,24 @@ export class TaskHelp extends Help {
   }
 
   override async showHelp(argv: string[]): Promise<void> {
-    if (argv.find((word) => !word.startsWith('-')) !== 'can-i') return super.showHelp(argv)
-    const command = this.config.findCommand('can-i', { must: true })
-    const question = questionIn(argv)
-    if (question === undefined) this.showQuestions(command)
-    else this.showQuestion(command, question)
+    if (argv.length === 0) return this.showWelcome()
+    const [id = '-'] = normalizeArgv(this.config, argv)
+    const isKnown =
+      id.startsWith('-') || (this.config.findCommand(id) ?? this.config.findTopic(id)) !== undefined
+    if (!isKnown) await this.config.runHook('command_not_found', { id })
+    return super.showHelp(argv)
+  }
+
+  /** oclif would list a command with commands below it twice, and leave those out. */
+  override showCommandHelp(command: Command.Loadable): Promise<void> {
+    const below = this.sortedCommands.filter(({ id }) => id.startsWith(`${command.id}:`))
+    const rows = below.map(({ id, summary = '' }) => [id.replaceAll(':', ' '), summary] as const)
+    this.print(
+      this.wrap(command.summary ?? ''),
+      this.formatCommand({ ...command }),
+      ...(rows.length === 0 ? [] : [this.list('COMMANDS', rows)]),
+    )
+    return Promise.resolve()
   }
 
   protected override showRootHelp(): Promise<void> {
@@ -103,7 +113,7 @@ export class TaskHelp extends Help {
         .map(({ length }) => length),
     )
     const summaryOf = (name: string): string =>
-      this.config.findCommand(name)?.summary ??
+      this.config.commands.find(({ id, hidden }) => id === name && !hidden)?.summary ??
       `${capitalized(this.config.findTopic(name)?.description ?? '')}.`
     this.print(
       this.wrap(String(this.config.pjson['description'])),
@@ -118,49 +128,6 @@ export class TaskHelp extends Help {
       `Flags and examples: ${bin} COMMAND --help\nManual: ${bin} explain`,
     )
     return Promise.resolve()
-  }
-
-  private showQuestions(command: Command.Loadable): void {
-    const { bin } = this.config
-    const shared = Object.values(command.flags).filter(
-      ({ name }) => !questions.some(({ flags }) => flags.includes(name)),
-    )
-    const rowsOf = (flags: typeof shared) =>
-      flags.map((flag) => [labelOf(flag), flag.description ?? ''] as const)
-    this.print(
-      this.wrap(command.summary ?? ''),
-      this.section(
-        'EXAMPLES',
-        questions.map(({ name, examples }) => `$ ${bin} can-i ${name} ${examples[0]}`).join('\n'),
-      ),
-      this.section('USAGE', `$ ${bin} can-i QUESTION [FLAGS]`),
-      this.list(
-        'QUESTIONS',
-        questions.map(({ name, operands, summary }) => [`${name} ${operands}`, summary]),
-      ),
-      this.list('FLAGS OF ALL QUESTIONS', rowsOf(shared.filter(({ helpGroup }) => helpGroup !== advanced))),
-      this.list(`${advanced} FLAGS`, rowsOf(shared.filter(({ helpGroup }) => helpGroup === advanced))),
-      `${exitCodes}\nMore flags and examples: ${bin} can-i QUESTION --help`,
-    )
-  }
-
-  private showQuestion(command: Command.Loadable, question: QuestionHelp): void {
-    const { bin } = this.config
-    const { name, operands, summary, examples } = question
-    const start = `$ ${bin} can-i ${name}`
-    const flags = [...question.connection, ...question.flags, 'output'].flatMap(
-      (flag) => command.flags[flag] ?? [],
-    )
-    this.print(
-      summary,
-      this.section('EXAMPLES', examples.map((words) => `${start} ${words}`).join('\n')),
-      this.section('USAGE', `${start} ${operands} [FLAGS]`),
-      this.list(
-        'FLAGS',
-        flags.map((flag) => [labelOf(flag), descriptionFor(name, flag)]),
-      ),
-      `${exitCodes}\nFlags of all questions: ${bin} can-i --help`,
-    )
   }
 
   /** The list of oclif needs three lines for every row as soon as one label is long. Here, only that label gets its own line. */
@@ -196,7 +163,3 @@ const labelOf = (flag: Command.Flag.Cached): string => {
       : `--${flag.allowNo ? '[no-]' : ''}${flag.name}`
   return flag.char === undefined ? long : `-${flag.char}, ${long}`
 }
-
-/** Of `for register: a consequence; for configure: a key`, the part about one question. */
-const descriptionFor = (question: string, { description = '' }: Command.Flag.Cached): string =>
-  new RegExp(`for [a-z ]*${question}[a-z ]*: (.*?)(?:; for |$)`).exec(description)?.[1] ?? description

@@ -1,5 +1,3 @@
-import type { commandNames } from './command-names.ts'
-
 /** What people come for, each with a command line. The bare command shows these. */
 export const firstTasks = [
   ['Deploy only to a cluster that works:', 'gate pre-deploy -- ./deploy.sh'],
@@ -16,10 +14,8 @@ export const firstExamples = [
   'check audit -o html=audit.html',
 ] as const
 
-type FirstWord<Name> = Name extends `${infer Topic} ${string}` ? Topic : Name
-
 /** The commands and topics by task. A command can serve several tasks. */
-export const commandGroups: Readonly<Record<string, readonly FirstWord<(typeof commandNames)[number]>[]>> = {
+export const commandGroups: Readonly<Record<string, readonly string[]>> = {
   'CHECK A CLUSTER': ['check', 'gate', 'status', 'calls', 'wait'],
   'DEPLOY A SERVICE': ['can-i', 'replay', 'verify'],
   'RESTART OR UPGRADE NODES': ['can-i', 'plan', 'guard'],

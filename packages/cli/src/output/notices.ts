@@ -29,12 +29,10 @@ const releaseNotices = (): void => {
 
 /**
  * With `-q`, a run that passes prints no notice, so that cron sends no mail. A notice may explain a run that does not pass.
- * A later call takes over the notices that an earlier one holds.
  */
 export const holdNotices = (isQuiet: boolean): HeldNotices => {
   let isSilenced = false
-  if (isQuiet) held ??= new Set()
-  else releaseNotices()
+  if (isQuiet) held = new Set()
   return {
     settle: (hasPassed) => {
       isSilenced = hasPassed

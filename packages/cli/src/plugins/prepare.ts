@@ -21,8 +21,6 @@ import { loadConfiguredPlugins } from './configured-plugins.ts'
 import { findDemandedChecks } from './costly-on-demand.ts'
 import { strayErrors } from './stray-errors.ts'
 import { customChecksIn, enforcesCustomChecks, enforcing, requireCustomChecks } from './custom-plugins.ts'
-import { withBaseline } from '../compat/files.ts'
-import { readSourceText } from '../connect/source.ts'
 
 /** The loaded plugins, and the checks to run. */
 export interface Prepared {
@@ -149,7 +147,7 @@ export const waiversOf = async (
   nowMs: number = Date.now(),
 ): Promise<WaiverSet | undefined> => {
   const source = { ...waiversAt(loaded, settings), checkIds: checkIds(plugins), nowMs }
-  return withBaseline(await loadWaivers(source), settings.profile, readSourceText)
+  return loadWaivers(source)
 }
 
 /** A plain word could also be the name of a profile or a cluster. */

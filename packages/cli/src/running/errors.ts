@@ -13,7 +13,7 @@ import {
 } from '@restate-preflight/core/host'
 import { exitCodes } from '@restate-preflight/engine'
 import { withUrlAdvice } from './misplaced-url.ts'
-import { commandNames } from '../help/command-names.ts'
+import { findCommandName, StrayWordsError } from '../help/unknown-command.ts'
 import { clusterFlagsIn } from '../flags/cluster-flags.ts'
 import { completeSteps } from '../advice/same-cluster.ts'
 import { fitLine } from '../output/fit-line.ts'
@@ -29,8 +29,13 @@ export const exitCodeFor = (error: unknown): number => {
   return isUsage(error) ? exitCodes.usage : exitCodes.internal
 }
 
-/** The error message for stderr: code, title, what happened, and what to do. */
-export const describeError = (error: unknown, argv: readonly string[], stream: StreamTraits): string => {
+/** The error message for stderr: code, title, what happened, and what to do. With `commandIds`, invalid usage leads to the help of the command. */
+export const describeError = (
+  error: unknown,
+  argv: readonly string[],
+  stream: StreamTraits,
+  commandIds: readonly string[] = [],
+): string => {
   const record = withUrlAdvice(
     isUsage(error) ? usageRecord(error) : toErrorRecord(error),
     argv,
@@ -38,7 +43,9 @@ export const describeError = (error: unknown, argv: readonly string[], stream: S
   )
   const paint = (code: number, text: string) => (stream.color ? `\u001b[${code}m${text}\u001b[0m` : text)
   const actions =
-    record.code === 'RP1007' && record.actions === undefined ? [helpFor(argv)] : actionsFor(record)
+    record.code === 'RP1007' && record.actions === undefined
+      ? [helpFor(argv, commandIds)]
+      : actionsFor(record)
   const steps = completeSteps(actions, { flags: clusterFlagsIn(argv) })
   const title = isErrorCode(record.code) ? errorCatalogue[record.code].title : 'error'
   const lines = [
@@ -67,46 +74,16 @@ const stepText = (prefix: string, action: Action, stream: StreamTraits): string 
 const isUsage = (error: unknown): error is Error =>
   error instanceof Errors.CLIError && !(error instanceof Errors.ExitError)
 
-/** The unknown command, if oclif did not find it; undefined for other errors. */
-const unknownCommand = (message: string): string | undefined =>
-  /^command (.+) not found\.?$/i.exec(message)?.[1]
-
 /** Whether oclif has found words that are neither a command nor its arguments. Its errors have no codes. */
 const hasStrayWords = (error: unknown): boolean =>
-  isUsage(error) &&
-  (unknownCommand(error.message) !== undefined || error.message.startsWith('Unexpected argument'))
+  error instanceof StrayWordsError || (isUsage(error) && error.message.startsWith('Unexpected argument'))
 
 const usageRecord = (error: Error): ErrorRecord => {
   // oclif repeats arguments, and the URL of a history can contain a password.
   const message = stripVTControlCharacters(error.message).replaceAll(/\w+:\/\/\S+/g, withoutCredentials)
-  const unknown = unknownCommand(message)
-  if (unknown === undefined) {
-    const text = hasUnknownFlags(error) ? unknownFlagsText(error) : usageMessage(message)
-    return toErrorRecord(new PreflightError('RP1007', text))
-  }
-  const words = unknown.replaceAll(':', ' ')
-  // oclif treats the arguments of a command as a part of its name. No name has more than two words.
-  const typed = words.split(' ').slice(0, 2).join(' ')
-  const nearest = commandNames.find((name) => hasWords(name, typed)) ?? nearestWord(typed, commandNames)
-  const command = commandIn(words)
-  if (command !== undefined && nearest?.startsWith(`${command} `) !== true)
-    return toErrorRecord(
-      new PreflightError('RP1007', `Unexpected argument: ${words.slice(command.length + 1)}`),
-    )
-  const meant = commandsFor.get(words.split(' ')[0] ?? '') ?? nearest
-  const hint = meant === null ? '' : ` Did you mean "${meant}"?`
-  return toErrorRecord(new PreflightError('RP1007', `Unknown command "${typed}".${hint}`))
+  const text = hasUnknownFlags(error) ? unknownFlagsText(error) : usageMessage(message)
+  return toErrorRecord(new PreflightError('RP1007', text))
 }
-
-/** Tasks that have no command of their own. */
-const commandsFor: ReadonlyMap<string, string> = new Map([
-  ['audit', 'check audit'],
-  ['rollback', 'verify -o sh=rollback.sh'],
-])
-
-/** Whether every typed word is the beginning of a word in the name: `plan restart` means `plan rolling-restart`. */
-const hasWords = (name: string, typed: string): boolean =>
-  typed.split(/[ -]/).every((word) => name.split(/[ -]/).some((part) => part.startsWith(word)))
 
 /** The error of oclif for unknown flags, with the flags of the command. */
 interface UnknownFlags extends Error {
@@ -141,12 +118,8 @@ const usageMessage = (message: string): string =>
     .replace(/^Parsing (--\S+)\s+/, '$1: ')
     .trim()
 
-/** The command at the start of some words. */
-const commandIn = (words: string): string | undefined =>
-  commandNames.find((name) => words === name || words.startsWith(`${name} `))
-
-const helpFor = (argv: readonly string[]): Action => {
-  const command = commandIn(argv.join(' '))
+const helpFor = (argv: readonly string[], commandIds: readonly string[]): Action => {
+  const command = findCommandName(argv, commandIds)
   return toAction({
     text: 'Show the help:',
     command: command === undefined ? preflight('help') : preflight(...command.split(' '), '--help'),

@@ -58,7 +58,7 @@ describe('a rolling restart', () => {
 
   it('is only shown without --run', async () => {
     const { addresses } = await startCluster({ nodes: 1 })
-    const { exitCode } = await run(`plan:rolling-restart -s ${addresses.join()} --downtime 2m`)
+    const { exitCode } = await run(`plan rolling-restart -s ${addresses.join()} --downtime 2m`)
     expect([exitCode, existsSync(stateFile)]).toEqual([0, false])
   })
 
@@ -66,7 +66,7 @@ describe('a rolling restart', () => {
     freezeSteps()
     const { addresses } = await startCluster({ nodes: 1 })
     // The command fails, so that the plan does not wait for the node to return.
-    const plan = `plan:rolling-restart -s ${addresses.join()} --downtime 2m --wait 1ms --run "touch restarted-{id} && false"`
+    const plan = `plan rolling-restart -s ${addresses.join()} --downtime 2m --wait 1ms --run "touch restarted-{id} && false"`
     await run(plan)
     expect(existsSync('restarted-N1')).toBe(false)
     await run(`${plan} ${acceptFreeze}`)
@@ -75,35 +75,21 @@ describe('a rolling restart', () => {
 
   it('restarts nothing and leaves no state if the first node cannot stop', async () => {
     const { addresses } = await startCluster({ nodes: 1 })
-    const { exitCode } = await run(`plan:rolling-restart -s ${addresses.join()} ${restart}`)
+    const { exitCode } = await run(`plan rolling-restart -s ${addresses.join()} ${restart}`)
     expect([exitCode, existsSync('restarted-N1'), existsSync(stateFile)]).toEqual([5, false, false])
   })
 })
 
 it('plans no upgrade to a version that cannot read the data', async () => {
   const { addresses } = await startCluster()
-  const { exitCode, stdout } = await run(`plan:upgrade -s ${addresses.join()} --to 1.4.0`)
+  const { exitCode, stdout } = await run(`plan upgrade -s ${addresses.join()} --to 1.4.0`)
   expect([exitCode, stdout]).toEqual([5, expect.stringContaining('1.4.0')])
 })
 
-it('takes `remove deployment` as a question about a node of that name in a saved snapshot', async () => {
-  // With several clusters, there is no default address.
-  writeJson(configFile, {
-    clusters: { a: { addresses: ['127.0.0.1:9'] }, b: { addresses: ['127.0.0.1:9'] } },
-  })
-  const { exitCode, stderr } = await run('can-i remove deployment --from healthy.json')
-  expect([exitCode, stderr]).toEqual([2, expect.stringContaining('Unknown node "deployment"')])
-})
-
-it('takes it as such a question if the address of a node is given', async () => {
+it('asks about a node that is called deployment by its ID', async () => {
   const { addresses } = await startCluster({ nodes: [{ name: 'deployment' }] })
-  const { exitCode, stdout } = await run(`can-i remove deployment -s ${addresses.join()}`)
+  const { exitCode, stdout } = await run(`can-i remove N1 -s ${addresses.join()}`)
   expect([exitCode, stdout]).toEqual([5, expect.stringContaining('no other node is left')])
-})
-
-it('takes it as such a question in a Kubernetes namespace', async () => {
-  const { exitCode, stderr } = await run('can-i remove deployment --namespace restate --downtime 2m')
-  expect([exitCode, stderr]).toEqual([2, expect.stringContaining('--downtime is for nodes that come back')])
 })
 
 it('removes only the waivers that have expired', async () => {
@@ -115,6 +101,6 @@ it('removes only the waivers that have expired', async () => {
   })
   const tomorrow = new Date(Date.now() + 86_400_000).toISOString()
   writeJson('waivers.yaml', { waivers: [waiver('past', '2020-01-01'), waiver('current', tomorrow)] })
-  const { exitCode } = await run('waiver:remove --expired --waivers waivers.yaml')
+  const { exitCode } = await run('waiver remove --expired --waivers waivers.yaml')
   expect([exitCode, readFileSync('waivers.yaml', 'utf8').match(/past|current/g)]).toEqual([0, ['current']])
 })

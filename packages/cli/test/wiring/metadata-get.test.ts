@@ -7,7 +7,7 @@ beforeEach(enterWorkspace)
 it('writes a value in each of the formats', async () => {
   const { addresses } = await startCluster({ nodes: 1 })
   const outputs = '-o pretty -o raw=value.bin -o restatectl=value.json'
-  const { exitCode, stdout } = await run(`metadata:get partition_table -s ${addresses.join()} ${outputs}`)
+  const { exitCode, stdout } = await run(`metadata get partition_table -s ${addresses.join()} ${outputs}`)
   expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/^partition_table/)])
   expect(readJson('value.json')).toMatchObject({ num_partitions: 4 })
   // The first byte names the codec, FlexBuffers.

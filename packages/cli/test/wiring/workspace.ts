@@ -10,13 +10,8 @@ import {
   type SimulationOptions,
 } from '@restate-preflight/testkit/simulation'
 import { onTestFinished, vi } from 'vitest'
-import CanI from '../../src/commands/can-i/can-i.ts'
-import Check from '../../src/commands/check.ts'
-import Gate from '../../src/commands/gate/gate.ts'
-import MetadataGet from '../../src/commands/metadata/metadata-get.ts'
-import PlanRollingRestart from '../../src/commands/plan/plan-rolling-restart.ts'
-import PlanUpgrade from '../../src/commands/plan/plan-upgrade.ts'
-import WaiverRemove from '../../src/commands/waivers/waiver-remove.ts'
+import { commands } from '../../src/commands.ts'
+import { findCommandName } from '../../src/help/unknown-command.ts'
 import { describeError, exitCodeFor } from '../../src/running/errors.ts'
 import { temporaryFolder } from '../folder.ts'
 
@@ -55,21 +50,12 @@ export const enterWorkspace = async (): Promise<() => Promise<void>> => {
   }
 }
 
-const commands = new Map<
-  string | undefined,
-  new (words: string[], config: Config) => { run(): Promise<unknown> }
->([
-  ['gate', Gate],
-  ['can-i', CanI],
-  ['metadata:get', MetadataGet],
-  ['plan:rolling-restart', PlanRollingRestart],
-  ['plan:upgrade', PlanUpgrade],
-  ['waiver:remove', WaiverRemove],
-])
-
 /** Double quotes keep words together. `onStderr` is called for each write. */
 export const run = async (line: string, onStderr?: () => void): Promise<Outcome> => {
-  const [name, ...words] = Array.from(line.matchAll(/"([^"]*)"|\S+/g), ([word, quoted]) => quoted ?? word)
+  const words = Array.from(line.matchAll(/"([^"]*)"|\S+/g), ([word, quoted]) => quoted ?? word)
+  const name = findCommandName(words, Object.keys(commands)) ?? ''
+  const Command: new (words: string[], config: Config) => { run(): Promise<unknown> } =
+    commands[name.replaceAll(' ', ':') as keyof typeof commands]
   const config = await Config.load({
     root: process.cwd(),
     pjson: { name: 'test', version: '0.0.0', oclif: {} },
@@ -86,7 +72,7 @@ export const run = async (line: string, onStderr?: () => void): Promise<Outcome>
   using _stderr = capture('stderr')
   process.exitCode = undefined
   try {
-    await new (commands.get(name) ?? Check)(words, config).run()
+    await new Command(words.slice(name.split(' ').length), config).run()
   } catch (error) {
     written.stderr += describeError(error, [], { isTerminal: false, width: 100, color: false })
     process.exitCode ||= exitCodeFor(error)

@@ -44,9 +44,9 @@ export const waiversPath = ({
 export const loadWaivers = async (source: WaiverSource): Promise<WaiverSet | undefined> => {
   const path = waiversPath(source)
   if (path === null) return undefined
-  const { readWaivers } = await import('./read-waivers.ts')
+  const { readWaiverSet } = await import('./read-waivers.ts')
   const label = shortPath(path, source.cwd)
-  const { file, waivers } = readWaivers(readWaiversText(path, label), label, source)
+  const { file, waivers } = readWaiverSet(readWaiversText(path, label), label, source)
   return { file, waivers }
 }
 

@@ -6,6 +6,7 @@ import { waiverLimits } from '../file/limits.ts'
 import { parseYaml } from '../file/parse-yaml.ts'
 import { shown } from '../mistake.ts'
 import { firstLines, formatPath } from '../validation/refusal.ts'
+import { readBaseline } from './baseline.ts'
 import { waiverMistakes, waiverOf, type WaiverContext } from './waiver-entry.ts'
 import { type Document, isMap, isNode, isSeq, type LineCounter } from 'yaml'
 
@@ -21,10 +22,19 @@ export const waiversVersion = 1
 const maxWaivers = 1_000
 
 /**
+ * Parses a waiver file or a baseline.
+ * @throws PreflightError The errors of `readWaivers` and `readBaseline`.
+ */
+export const readWaiverSet = (text: string, file: string, context: WaiverContext): WaiverSet =>
+  readBaseline(text, file) ?? readWaivers(text, file, context)
+
+/**
  * Parses a waiver file.
  * @throws PreflightError RP1014 with the errors in it, RP1026 if it exceeds a limit, RP1225 if its format is newer.
  */
 export const readWaivers = (text: string, file: string, context: WaiverContext): ParsedWaivers => {
+  if (readBaseline(text, file) !== undefined)
+    throw notWaivers(file, 'a baseline cannot be changed; name another file with --waivers')
   const parsed = parseYaml(text, file, waiverLimits)
   if ('reason' in parsed) throw notWaivers(file, parsed.reason, parsed.position?.line)
   const { document, lines } = parsed

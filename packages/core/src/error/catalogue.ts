@@ -177,6 +177,7 @@ export const retiredErrorCodes: readonly string[] = [
   'RP1021',
   'RP1022',
   'RP1023',
+  'RP1040',
   'RP1109',
   'RP1130',
   'RP1131',

@@ -101,8 +101,8 @@ export const fileErrors = {
     fix: ['Use the version of restate-preflight that wrote the file, or a newer one.'],
   },
   RP1226: {
-    title: 'not a baseline',
-    meaning: 'The file is not a baseline that `baseline write` created.',
+    title: 'invalid baseline',
+    meaning: 'The file is a baseline of the first release, but it is incomplete.',
     fix: [
       {
         text: 'Accept the findings of a report with waivers instead, using',

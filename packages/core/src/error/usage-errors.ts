@@ -114,11 +114,6 @@ export const usageErrors = {
     meaning: 'The file exceeds a limit for its size, its number of values or its nesting.',
     fix: ['Check that it is the right file, or make it smaller.'],
   },
-  RP1040: {
-    title: 'feature was removed',
-    meaning: 'An earlier version had this feature, and it cannot be translated to a current one.',
-    fix: ['Use the replacement that the message names.'],
-  },
   RP1041: {
     title: 'Node.js is too old',
     meaning: 'This feature needs something that only newer versions of Node.js have.',

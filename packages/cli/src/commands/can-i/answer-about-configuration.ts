@@ -30,7 +30,7 @@ interface Flags extends RunFlags {
 
 /** Runs `can-i configure`, and sets the exit code. */
 export const answerAboutConfiguration = async (
-  names: readonly string[],
+  file: string | undefined,
   flags: Flags,
   settings: Settings,
   tool: CanIConfigureReport['tool'],
@@ -40,14 +40,13 @@ export const answerAboutConfiguration = async (
     .flatMap((value) => value.split(','))
     .map((key) => key.trim())
     .filter((key) => key !== '')
-  const files = [...names, ...extraFiles]
+  const files = file === undefined ? extraFiles : [file, ...extraFiles]
   if (files.length === 0) throw usage('Name the settings: can-i configure FILE, or use --extra-file FILE.')
-  if (names.length > 1) throw usage(`can-i configure takes one file, but ${names.length} were given.`)
-  if (files.filter((file) => file === '-').length > 1) throw usage('Only one of the files can be -.')
+  if (files.filter((name) => name === '-').length > 1) throw usage('Only one of the files can be -.')
   if (server.trim() === '') throw usage('--server is empty. Name the program, for example ./restate-server.')
   const hasCluster = namesNodes(flags, settings)
   const outputs = parseOutputs(flags.output ?? [], ciFormatNames)
-  const configurations = await readConfigurations(names[0], extraFiles, { accept })
+  const configurations = await readConfigurations(file, extraFiles, { accept })
   const written = configurations.flatMap((one) => one.settings).filter((setting) => !isEmptyTable(setting))
   const count = new Set(written.map(({ file, line, key }) => `${file}:${line} ${key}`)).size
   using run = startRun(flags, settings, { prepared: null })

@@ -18,8 +18,7 @@ import { parseOutputs } from '../../output/outputs.ts'
 import { copyAt, replayConnections } from './replay-input.ts'
 import { customChecksOf } from './custom-checks.ts'
 import type { DeploymentFlags } from '../../flags/deployment-flags.ts'
-import { deploymentQuestion } from './deployment-question.ts'
-import type { Subject } from './subject.ts'
+import type { QuestionWithReads } from './deployment-question.ts'
 
 interface Flags extends DeploymentFlags, ClusterFlags {
   readonly wait?: string | undefined
@@ -30,13 +29,12 @@ interface Flags extends DeploymentFlags, ClusterFlags {
 
 /** Runs `can-i register` or `can-i remove deployment`, and sets the exit code. */
 export const answerAboutDeployment = async (
-  subject: Subject,
+  { question, reads }: QuestionWithReads,
   flags: Flags,
   settings: Settings,
   loaded: LoadedConfig,
   tool: CanIDeploymentReport['tool'],
 ): Promise<void> => {
-  const { question, reads } = deploymentQuestion(subject, flags, settings.adminUrl)
   const replayOn = flags['replay-on']
   const copy = replayOn === undefined ? undefined : copyAt(replayOn, flags['extra-header'])
   const outputs = parseOutputs(flags.output ?? [], ciFormatNames)

@@ -20,26 +20,11 @@ import {
 } from '@restate-preflight/deployments'
 import { namesIn, durationOf } from '../../flags/flag-values.ts'
 import type { DeploymentFlags } from '../../flags/deployment-flags.ts'
-import type { Subject } from './subject.ts'
 
 /** A question for the engine, and what to read for it. Only the reads contain secrets. */
 export interface QuestionWithReads {
   readonly question: DeploymentQuestion
   readonly reads: DeploymentReads
-}
-
-/**
- * The question in the arguments and flags.
- * @throws PreflightError RP1007, RP1050 or RP1051.
- */
-export const deploymentQuestion = (
-  { step, names }: Subject,
-  flags: DeploymentFlags,
-  adminUrl: string | null,
-): QuestionWithReads => {
-  const [name, ...others] = names
-  if (others.length > 0) throw usage(`can-i ${step} takes one deployment, but ${names.length} were given.`)
-  return step === 'register' ? registration(name, flags, adminUrl) : removal(name, flags)
 }
 
 /**
@@ -58,7 +43,14 @@ export const headersIn = (values: readonly string[] | undefined): Candidate['hea
 
 const usage = (message: string): PreflightError => new PreflightError('RP1007', message)
 
-const removal = (name: string | undefined, { unused = false }: DeploymentFlags): QuestionWithReads => {
+/**
+ * The question of `can-i remove deployment`.
+ * @throws PreflightError RP1007 or RP1050.
+ */
+export const askToRemove = (
+  name: string | undefined,
+  { unused = false }: DeploymentFlags,
+): QuestionWithReads => {
   if (unused === (name !== undefined))
     throw usage('Name the deployment with can-i remove deployment ID|URL, or use --unused, but not both.')
   return {
@@ -67,7 +59,11 @@ const removal = (name: string | undefined, { unused = false }: DeploymentFlags):
   }
 }
 
-const registration = (
+/**
+ * The question of `can-i register`.
+ * @throws PreflightError RP1007, RP1050 or RP1051.
+ */
+export const askToRegister = (
   name: string | undefined,
   flags: DeploymentFlags,
   adminUrl: string | null,

@@ -27,9 +27,9 @@ export default class WaiverList extends PreflightCommand {
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
     const settings = this.settingsFrom(loaded, flags)
     const file = waiverFileOf(loaded, settings)
-    const { readWaivers } = await loadWaiverEditing()
+    const { readWaiverSet } = await loadWaiverEditing()
     const now = new Date()
-    const all = readWaivers(file.text, file.label, {
+    const all = readWaiverSet(file.text, file.label, {
       checkIds: null,
       nowMs: now.getTime(),
     })

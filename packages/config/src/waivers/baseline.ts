@@ -1,11 +1,11 @@
 import { type Finding, PreflightError, severities } from '@restate-preflight/core'
 import { isRecord, refuseUnknownVersion, worstSeverity } from '@restate-preflight/core/host'
-import type { Report, Waiver } from '@restate-preflight/engine'
+import type { Waiver, WaiverSet } from '@restate-preflight/engine'
 
 const format = 'restate-preflight/baseline'
 
-/** The findings of a cluster at one time. */
-export interface Baseline {
+/** The findings of a cluster at one time, as the first release stored them. */
+interface Baseline {
   readonly format: typeof format
   readonly schemaVersion: 1
   readonly takenAt: string
@@ -23,56 +23,34 @@ interface KnownFinding extends Pick<
 }
 
 /** What all waivers from a baseline have in common. Unlike waivers, baselines never expire. */
-export const knownInBaseline = {
+const knownInBaseline = {
   reason: 'known in the baseline',
   owner: null,
   ticket: null,
   expiresAt: '9999-12-31T00:00:00.000Z',
 } as const
 
-/** The baseline of a report, without transient findings. */
-export const baselineOf = ({ run, tool, cluster, findings }: Report): Baseline => ({
-  format,
-  schemaVersion: 1,
-  takenAt: run.endedAt,
-  tool: { name: tool.name, version: tool.version },
-  cluster: { name: cluster.name, fingerprint: cluster.fingerprint },
-  findings: findings
-    .filter(({ confirmation }) => confirmation !== 'transient')
-    .map(({ fingerprint, check, message, key, severity, summary, targets, magnitude }) => ({
-      fingerprint,
-      check,
-      message,
-      ...(key === null ? {} : { key }),
-      severity,
-      symptom: summary,
-      targets,
-      magnitude,
-    })),
-})
-
 /**
- * Parses a baseline.
+ * The waivers in a baseline; undefined if the text is something else.
  * @throws PreflightError RP1225 or RP1226.
  */
-export const parseBaseline = (text: string, file: string): Baseline => {
+export const readBaseline = (text: string, file: string): WaiverSet | undefined => {
   const value = jsonOrNull(text)
-  if (isRecord(value) && value['format'] === format) {
-    refuseUnknownVersion(file, value['schemaVersion'], 1)
-    const { cluster, findings, takenAt } = value
-    if (
-      typeof takenAt === 'string' &&
-      isRecord(cluster) &&
-      Array.isArray(findings) &&
-      findings.every(isKnown)
-    )
-      return value as unknown as Baseline
-  }
-  throw new PreflightError('RP1226', `${file} is not a valid baseline`, { target: file })
+  if (!isRecord(value) || value['format'] !== format) return undefined
+  refuseUnknownVersion(file, value['schemaVersion'], 1)
+  const { cluster, findings, takenAt } = value
+  if (
+    typeof takenAt !== 'string' ||
+    !isRecord(cluster) ||
+    !Array.isArray(findings) ||
+    !findings.every(isKnown)
+  )
+    throw new PreflightError('RP1226', `${file} is not a valid baseline`, { target: file })
+  return { file, waivers: waiversIn(value as unknown as Baseline) }
 }
 
 /** One waiver for each kind of finding. It accepts their targets, their highest severity and the sum of their magnitudes. */
-export const waiversIn = ({ findings, cluster, takenAt }: Baseline): readonly Waiver[] =>
+const waiversIn = ({ findings, cluster, takenAt }: Baseline): readonly Waiver[] =>
   [...Map.groupBy(findings, idOf)].flatMap(([id, known]) =>
     known.slice(0, 1).map(({ check, message, key = null }) => ({
       ...knownInBaseline,
