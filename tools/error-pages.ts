@@ -1,5 +1,5 @@
 import { errorCatalogue, errorLayers, isErrorCode, markdownTable } from '@restate-preflight/core/host'
-import { contentOf, headingsOf, titleProblems } from '@restate-preflight/testkit'
+import { contentOf, headingsOf, titleProblems } from '@restate-preflight/testkit/internal'
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { openCluster, parseAddresses } from '@restate-preflight/cluster'
-import { type FactDefinition, factOf } from '@restate-preflight/core'
+import type { FactDefinition } from '@restate-preflight/core'
+import { factOf } from '@restate-preflight/core/host'
 import type { LocalNode } from '@restate-preflight/local-cluster'
 import { runCli } from '@restate-preflight/local-cluster/harness'
 

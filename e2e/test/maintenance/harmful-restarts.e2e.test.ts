@@ -18,7 +18,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { followAdvice } from '../../src/advice.ts'
 import { eventually } from '../../src/eventually.ts'
 import { operatorOf } from '../../src/operator.ts'
-import { preflight, type Report, stepsText } from '../../src/preflight.ts'
+import { type Report, stepsText } from '../../src/preflight.ts'
 import { type Answer, askToRemove, loseNodes, removeNodes, startWithCounters } from './removal.ts'
 import { createUser, restoreFeatures, startPayments, unwrap } from './restarts.ts'
 
@@ -250,9 +250,7 @@ it('runs no script after a medium custom finding that forbids restarts, unless i
   )
   await expectBan(user, 'acme/disks-mounted')
   expect((await user.run('gate pre-deploy')).exitCode).toBe(0)
-  await preflight('waiver add --check acme/disks-mounted --for 1d --reason known'.split(' '), {
-    cwd: user.folder,
-  })
+  await user.run('waiver add --check acme/disks-mounted --for 1d --reason known')
   const waived = await user.run('gate maintenance')
   expect(waived.exitCode, unwrap(waived)).toBe(0)
 })

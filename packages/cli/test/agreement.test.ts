@@ -10,7 +10,7 @@ import {
 import { openHistory } from '@restate-preflight/history'
 import { canI, rollThrough } from '@restate-preflight/maintenance'
 import { headlineOf, pretty, statusPretty } from '@restate-preflight/reporters'
-import { sampleClusters } from '@restate-preflight/testkit'
+import { sampleClusters } from '@restate-preflight/testkit/internal'
 import { scenarios as simulated, simulate } from '@restate-preflight/testkit/simulation'
 import { describe, expect, it } from 'vitest'
 import { temporaryFolder } from './folder.ts'

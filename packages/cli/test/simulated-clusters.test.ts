@@ -1,6 +1,7 @@
 import { facts, valueOf } from '@restate-preflight/core'
 import { isCounted } from '@restate-preflight/core/host'
-import { comparable, simulate } from '@restate-preflight/testkit/simulation'
+import { simulate } from '@restate-preflight/testkit/simulation'
+import { comparable } from '@restate-preflight/testkit/internal'
 import { describe, expect, it, vi } from 'vitest'
 import { checkSimulated } from './simulated.ts'
 import { summary } from './summary.ts'

@@ -1,16 +1,15 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import { factOf, facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { laterKeys } from '@restate-preflight/core/model'
-import { parseRecording, type Recording } from '@restate-preflight/core/host'
+import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { factOf, laterKeys, parseRecording, type Recording } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import {
-  comparable,
   scenarios,
   simulate,
   type ScenarioName,
   type SimulatedVersion,
   type Step,
 } from '@restate-preflight/testkit/simulation'
+import { comparable } from '@restate-preflight/testkit/internal'
 import { describe, expect, it } from 'vitest'
 import { judge, missingFacts } from './judge.ts'
 import { checkSimulated } from './simulated.ts'

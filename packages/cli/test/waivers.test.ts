@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
-import { severities, type Finding } from '@restate-preflight/core'
-import { compareSeverity, isCounted, parseRecording } from '@restate-preflight/core/host'
+import type { Finding } from '@restate-preflight/core'
+import { compareSeverity, isCounted, parseRecording, severities } from '@restate-preflight/core/host'
 import type { Report, Waiver } from '@restate-preflight/engine'
 
 import fc from 'fast-check'

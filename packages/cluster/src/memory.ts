@@ -1,4 +1,4 @@
-import { jsonMeter } from '@restate-preflight/core/host'
+import { measureJson } from '@restate-preflight/core/host'
 
 const mebibyte = 2 ** 20
 
@@ -21,7 +21,7 @@ let allowedBytes: number | undefined
 const heapLimit = (): number => process.getBuiltinModule('node:v8').getHeapStatistics().heap_size_limit
 
 /** Whether a JSON text can be parsed. */
-export const jsonFitsInMemory = (text: string): boolean => fitsInMemory(jsonMeter()(text).memoryBytes)
+export const jsonFitsInMemory = (text: string): boolean => fitsInMemory(measureJson(text).memoryBytes)
 
 /** Follows "is", for an input that does not fit. */
 export const tooLargeForMemory = 'too large for the memory of this process'

@@ -1,12 +1,5 @@
-import {
-  type Fact,
-  factOf,
-  facts,
-  type MetadataDigest,
-  type Snapshot,
-  valueOf,
-} from '@restate-preflight/core'
-import { actionsFor, describeNewerVersion, withFacts } from '@restate-preflight/core/host'
+import { type Fact, facts, type MetadataDigest, type Snapshot, valueOf } from '@restate-preflight/core'
+import { actionsFor, describeNewerVersion, factOf, withFacts } from '@restate-preflight/core/host'
 import { undecodable } from './transport/fact-of-reply.ts'
 
 /** The errors that a changed table or format causes: a query that fails or is refused, and a value or reply that cannot be decoded. */

@@ -1,6 +1,7 @@
 import { setMaxListeners } from 'node:events'
-import { errorRecord, factOf, facts, type ErrorRecord, type Snapshot, valueOf } from '@restate-preflight/core'
+import { errorRecord, facts, type ErrorRecord, type Snapshot, valueOf } from '@restate-preflight/core'
 import {
+  factOf,
   isWithoutNodes,
   lifecycleOf,
   snapshotFormat,

@@ -1,5 +1,6 @@
 import { connect, createServer } from 'node:net'
-import { facts, factOf, type FactDefinition, type Snapshot } from '@restate-preflight/core'
+import { facts, type FactDefinition, type Snapshot } from '@restate-preflight/core'
+import { factOf } from '@restate-preflight/core/host'
 import { simulate } from '@restate-preflight/testkit/simulation'
 import { describe, expect, it } from 'vitest'
 import { clusterAt } from './support/collecting.ts'

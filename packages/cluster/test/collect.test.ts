@@ -1,5 +1,5 @@
-import { factOf, facts } from '@restate-preflight/core'
-import { foundationFacts, lifecycleOf } from '@restate-preflight/core/host'
+import { facts } from '@restate-preflight/core'
+import { factOf, foundationFacts, lifecycleOf } from '@restate-preflight/core/host'
 import { status } from '@grpc/grpc-js'
 import { describe, expect, it } from 'vitest'
 import { closedPort, fakeCluster, silentServer, type FakeNode } from './support/fake-node.ts'

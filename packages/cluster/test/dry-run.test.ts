@@ -2,8 +2,8 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
-import { factOf, facts } from '@restate-preflight/core'
-import { acceptedProtocols, deploymentFacts } from '@restate-preflight/core/host'
+import { facts } from '@restate-preflight/core'
+import { acceptedProtocols, deploymentFacts, factOf } from '@restate-preflight/core/host'
 import {
   developerAt,
   serveEndpoint,

@@ -1,5 +1,6 @@
 import { connect, createServer, type Socket } from 'node:net'
-import { factOf, facts } from '@restate-preflight/core'
+import { facts } from '@restate-preflight/core'
+import { factOf } from '@restate-preflight/core/host'
 import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simulation'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { clusterAt } from './support/collecting.ts'

@@ -1,5 +1,5 @@
-import { factOf, facts } from '@restate-preflight/core'
-import { actionText, lifecycleOf } from '@restate-preflight/core/host'
+import { facts } from '@restate-preflight/core'
+import { actionText, factOf, lifecycleOf } from '@restate-preflight/core/host'
 import { simulate } from '@restate-preflight/testkit/simulation'
 import { rpcs } from '@restate-preflight/wire'
 import { expect, it, vi } from 'vitest'

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { factOf, facts, type Snapshot } from '@restate-preflight/core'
-import { lifecycleOf } from '@restate-preflight/core/host'
+import { facts, type Snapshot } from '@restate-preflight/core'
+import { factOf, lifecycleOf } from '@restate-preflight/core/host'
 import {
   simulate,
   type SimulatedCluster,

@@ -1,5 +1,5 @@
-import { factOf, facts, type Snapshot } from '@restate-preflight/core'
-import { lifecycleOf, wellKnownKeys } from '@restate-preflight/core/host'
+import { facts, type Snapshot } from '@restate-preflight/core'
+import { factOf, lifecycleOf, wellKnownKeys } from '@restate-preflight/core/host'
 import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { clusterAt, gists, nodeGists } from './support/collecting.ts'

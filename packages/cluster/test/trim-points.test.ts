@@ -1,4 +1,5 @@
-import { factOf, facts } from '@restate-preflight/core'
+import { facts } from '@restate-preflight/core'
+import { factOf } from '@restate-preflight/core/host'
 import { simulate, type SimulationOptions } from '@restate-preflight/testkit/simulation'
 import { describe, expect, it } from 'vitest'
 import { clusterAt } from './support/collecting.ts'

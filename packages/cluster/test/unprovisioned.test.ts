@@ -1,5 +1,5 @@
-import { factOf, facts } from '@restate-preflight/core'
-import { lifecycleOf, wellKnownKeys } from '@restate-preflight/core/host'
+import { facts } from '@restate-preflight/core'
+import { factOf, lifecycleOf, wellKnownKeys } from '@restate-preflight/core/host'
 import { describe, expect, it } from 'vitest'
 import { fakeCluster } from './support/fake-node.ts'
 import { clusterAt, gists } from './support/collecting.ts'

@@ -1,7 +1,6 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import { severities } from '@restate-preflight/core'
-import { isRecord } from '@restate-preflight/core/host'
+import { isRecord, severities } from '@restate-preflight/core/host'
 import { overrideMessages } from './cluster-checks.ts'
 import type { Path } from './mistake.ts'
 import { formatPath, type Place } from './validation/refusal.ts'

@@ -1,5 +1,5 @@
 export { parseDuration, parsePeriod } from './duration.ts'
-export { type FileLimits, jsonCounter, mebibyte, pastLimit } from './file/limits.ts'
+export { type FileLimits, checkJsonLimits, mebibyte, pastLimit } from './file/limits.ts'
 export { readAtMost } from './file/read-file.ts'
 export { isLoopback, type Listen, parseListen } from './listen.ts'
 export {

@@ -2,22 +2,11 @@ import { realpathSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { pathToFileURL } from 'node:url'
 
-/**
- * Runs a module, and returns its default export. Node.js removes the types of TypeScript files. The timeout cannot interrupt a module that
- * blocks the event loop.
- */
-export const loadModule = async (file: string, limitMs: number): Promise<unknown> => {
-  let timer: NodeJS.Timeout | undefined
-  const deadline = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`it was not loaded within ${limitMs} ms`)), limitMs)
-  })
-  try {
-    const module = (await Promise.race([import(freshUrlOf(file)), deadline])) as Record<string, unknown>
-    if (!('default' in module)) throw new Error('it has no default export')
-    return module['default']
-  } finally {
-    clearTimeout(timer)
-  }
+/** Runs a module, and returns its default export. Node.js removes the types of TypeScript files. */
+export const loadModule = async (file: string): Promise<unknown> => {
+  const module = (await import(freshUrlOf(file))) as Record<string, unknown>
+  if (!('default' in module)) throw new Error('it has no default export')
+  return module['default']
 }
 
 /** How often each file was loaded. */

@@ -1,8 +1,9 @@
 import { basename, extname } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
 import { isRecord, unloadableOnThisNode } from '@restate-preflight/core/host'
+import { withDeadline } from '@restate-preflight/engine'
 import { moduleName } from './config-search.ts'
-import { configLimits, type FileLimits, jsonCounter } from './file/limits.ts'
+import { configLimits, type FileLimits, checkJsonLimits } from './file/limits.ts'
 import { loadModule } from './load-module.ts'
 import { jsonFailure, loadFailure, type ParseFailure } from './position/parse-failure.ts'
 import { type ConfigSource, formatPosition, shortPath } from './validation/refusal.ts'
@@ -17,7 +18,7 @@ export interface ParsedFile {
 export interface ReadOptions {
   /** Messages show paths relative to it. */
   readonly cwd: string
-  /** Timeout for loading a module. */
+  /** Timeout for loading a module. It cannot interrupt one that blocks the event loop. */
   readonly limitMs: number
 }
 
@@ -45,8 +46,13 @@ export const parseConfig = async (
   if (text.trim() === '' || (isManifest(file) && !text.includes(moduleName)))
     return { value: undefined, source }
   try {
-    if (moduleExtensions.has(extension))
-      return { value: await loadModule(file, limitMs), source: { ...source, text: null } }
+    if (moduleExtensions.has(extension)) {
+      const tooSlow = () => new Error(`it was not loaded within ${limitMs} ms`)
+      return {
+        value: await withDeadline(loadModule(file), limitMs, tooSlow),
+        source: { ...source, text: null },
+      }
+    }
     const parse = extension === '.json' ? parseJson : (await import('./file/parse-yaml.ts')).parseYaml
     const parsed = parse(text, label, isManifest(file) ? manifestLimits : configLimits)
     if ('reason' in parsed) throw describeFailure(file, cwd, parsed)
@@ -84,7 +90,7 @@ const parseJson = (
   label: string,
   limits: FileLimits,
 ): { readonly value: unknown } | ParseFailure => {
-  jsonCounter(label, limits)(text)
+  checkJsonLimits(text, label, limits)
   try {
     return { value: JSON.parse(text) }
   } catch (cause) {

@@ -44,8 +44,15 @@ export { type CallPlace, type CallReader, type DescribedCall, sqlText } from './
 export { builtinNamespaces, isBuiltin, isCustomCheck } from './checks/builtin.ts'
 export { neededFacts, pluginOf } from './checks/check.ts'
 export { type Collector, collectorOf, type PluginFact } from './checks/collector.ts'
+export { isSkipped } from './model/error-record.ts'
 export { deepFreeze } from './checks/deep-freeze.ts'
-export { compareSeverity, type Confirmation, type WaivedBy, worstSeverity } from './checks/finding.ts'
+export {
+  compareSeverity,
+  type Confirmation,
+  severities,
+  type WaivedBy,
+  worstSeverity,
+} from './checks/finding.ts'
 export { type FindingText, inSingular, placeholdersIn, textsIn } from './checks/message.ts'
 export { resolveOptions } from './checks/option.ts'
 export { plainJson } from './checks/plain-json.ts'
@@ -124,10 +131,9 @@ export type {
 export type { Restarts } from './facts/restarts-fact.ts'
 export { serviceFacts } from './facts/service-facts.ts'
 export { refuseUnknownVersion } from './input/format-version.ts'
-export { jsonMeter } from './input/json-size.ts'
+export { measureJson } from './input/json-size.ts'
 export { looksLikeDatabase } from './input/looks-like-database.ts'
 export { askedPauseMs } from './input/retry-after.ts'
-export { encodingOf } from './input/text-encoding.ts'
 export { clusterStateTable } from './lifecycle/cluster-states.ts'
 export { lifecycleFacts } from './lifecycle/cluster-view.ts'
 export { markReportedLosses } from './metadata/reported-losses.ts'
@@ -162,7 +168,7 @@ export { diffNodes } from './metadata/diff/diff-nodes.ts'
 export { diffPartitions } from './metadata/diff/diff-partitions.ts'
 export { impossibleChanges } from './metadata/diff/impossible-changes.ts'
 export { admitLogServers } from './what-if/kept-out.ts'
-export { type CachedKey, cachedVersionNames, keysOf, wellKnownKeys } from './metadata/places.ts'
+export { type CachedKey, cachedVersionNames, keysOf, laterKeys, wellKnownKeys } from './metadata/places.ts'
 export {
   type MetadataAt,
   type MetadataNode,
@@ -205,6 +211,7 @@ export {
   type Recording,
   type Redaction,
   type SnapshotCost,
+  factOf,
   snapshotFormat,
   snapshotSchemaVersion,
 } from './snapshot/snapshot.ts'

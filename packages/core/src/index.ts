@@ -32,7 +32,7 @@ export { type Config, type ConfigFile, defineConfig, type Replaceable } from './
 export { derived, logWithId, type ReplicaOnNode, replicasIn } from './facts/derived.ts'
 export type { EarlierSnapshot, RecordedHistory } from './facts/earlier-run-facts.ts'
 export type { ErrorCode } from './error/catalogue.ts'
-export { type ErrorRecord, isOutOfReach, isSkipped, whyNotAsked } from './model/error-record.ts'
+export { type ErrorRecord, isOutOfReach, whyNotAsked } from './model/error-record.ts'
 export { isSilence } from './facts/silence.ts'
 export { errorRecord, PreflightError } from './error/preflight-error.ts'
 export {
@@ -59,7 +59,6 @@ export {
   clusterTarget,
   type Evidence,
   type Finding,
-  severities,
   type Severity,
   type Target,
   type TargetKind,
@@ -80,7 +79,7 @@ export {
   sealMajority,
   writeQuorum,
 } from './cluster/quorum.ts'
-export { factOf, type NodeEntry, nodeKey, type Snapshot, valueOf, valuesOf } from './snapshot/snapshot.ts'
+export { type NodeEntry, nodeKey, type Snapshot, valueOf, valuesOf } from './snapshot/snapshot.ts'
 export type { StandardSchema } from './checks/standard-schema.ts'
 export { describeVersions, type VersionInUse, versionsInUse } from './versions/versions-in-use.ts'
 export {

@@ -1,6 +1,6 @@
-import { componentsOf, factOf, facts, type Snapshot } from '@restate-preflight/core'
+import { componentsOf, facts, type Snapshot } from '@restate-preflight/core'
 import { logServerReadiness } from '@restate-preflight/core/helpers'
-import { closedLogs, lifecycleOf, partsOf, waitingLeaders } from '@restate-preflight/core/host'
+import { closedLogs, factOf, lifecycleOf, partsOf, waitingLeaders } from '@restate-preflight/core/host'
 import type { Ident } from '@restate-preflight/core/model'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'

@@ -1,5 +1,5 @@
-import { isCounted, percent, standingOf } from '@restate-preflight/core/host'
-import { counted, severities } from '@restate-preflight/core'
+import { isCounted, percent, severities, standingOf } from '@restate-preflight/core/host'
+import { counted } from '@restate-preflight/core'
 import type { Report, Verdict } from '@restate-preflight/engine'
 import { headlineForPrograms } from './summary/headline.ts'
 import { targetText } from './phrases.ts'

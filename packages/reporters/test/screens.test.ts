@@ -1,6 +1,5 @@
 import { fileURLToPath } from 'node:url'
-import { severities } from '@restate-preflight/core'
-import { nodeStates } from '@restate-preflight/core/host'
+import { nodeStates, severities } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { describe, expect, it } from 'vitest'
 import { pretty, statusPretty, type ReporterOptions } from '../src/index.ts'

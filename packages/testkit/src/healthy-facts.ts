@@ -1,5 +1,6 @@
 import { clusterSubject, type facts, type FactValue, nodeKey } from '@restate-preflight/core'
-import { laterKeys, metadataKeys } from '@restate-preflight/core/model'
+import { metadataKeys } from '@restate-preflight/core/model'
+import { laterKeys } from '@restate-preflight/core/host'
 import {
   addressOf,
   callProbes,

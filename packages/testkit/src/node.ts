@@ -4,13 +4,9 @@
  */
 import { describe, it } from 'node:test'
 import type { Check, Plugin } from '@restate-preflight/core'
-import {
-  testCheck,
-  testPlugin,
-  type AsyncTestRunner,
-  type CheckTable,
-  type PluginTestOptions,
-} from './index.ts'
+import type { CheckTable } from './check-table.ts'
+import { testCheck } from './check-tester.ts'
+import { type AsyncTestRunner, type PluginTestOptions, testPlugin } from './plugin-tester.ts'
 
 export * from './index.ts'
 
@@ -19,9 +15,9 @@ const runner: AsyncTestRunner = {
   it: (name, body) => void it(name, body),
 }
 
-/** `testCheck` for node:test. */
+/** Tests a check with a table of cases, which must cover its facts and messages. */
 export const checkTester = (check: Check, table: CheckTable): void => testCheck(runner, check, table)
 
-/** `testPlugin` for node:test. */
+/** Validates a plugin as the command does, and tests that its checks handle unavailable facts and give stable results. */
 export const pluginTester = (plugin: Plugin, options?: PluginTestOptions): void =>
   testPlugin(runner, plugin, options)

@@ -16,7 +16,7 @@ import { stability } from './stability.ts'
 
 /** Options for testing a plugin. */
 export interface PluginTestOptions {
-  /** Snapshots or builders in addition to `sampleClusters()`, for example `recorded` snapshots. */
+  /** Snapshots or builders in addition to the built-in sample clusters, for example `recorded` snapshots. */
   readonly snapshots?: readonly Input[]
 }
 

@@ -1,6 +1,8 @@
 import { type Check, defineCheck, definePlugin, facts, type Plugin } from '@restate-preflight/core'
 import { expect, it } from 'vitest'
-import { clusterBuilder, step, testCheck, testPlugin } from '../src/index.ts'
+import { clusterBuilder, step } from '../src/index.ts'
+import { testPlugin } from '../src/plugin-tester.ts'
+import { testCheck } from '../src/check-tester.ts'
 import { failuresOf } from './trial-runner.ts'
 
 const rule = { id: 'acme/rule', should: 'the rule holds' } as const

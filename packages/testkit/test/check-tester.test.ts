@@ -1,6 +1,7 @@
 import { defineCheck, facts, type Check } from '@restate-preflight/core'
 import { describe, expect, it } from 'vitest'
-import { clusterBuilder, testCheck, type CheckTable } from '../src/index.ts'
+import { clusterBuilder, type CheckTable } from '../src/index.ts'
+import { testCheck } from '../src/check-tester.ts'
 import { failuresOf } from './trial-runner.ts'
 
 const young = defineCheck({

@@ -1,6 +1,6 @@
-import { type ErrorCode, factOf, facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { type ErrorCode, facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { metadataKeys } from '@restate-preflight/core/model'
-import { actionText, lifecycleOf, clusterStates, nodeStates } from '@restate-preflight/core/host'
+import { actionText, factOf, lifecycleOf, clusterStates, nodeStates } from '@restate-preflight/core/host'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {

@@ -1,6 +1,8 @@
 import { defineCheck, definePlugin, facts } from '@restate-preflight/core'
 import { expect, it } from 'vitest'
-import { clusterBuilder, testCheck, testPlugin, type CheckTable } from '../src/index.ts'
+import { clusterBuilder, type CheckTable } from '../src/index.ts'
+import { testPlugin } from '../src/plugin-tester.ts'
+import { testCheck } from '../src/check-tester.ts'
 import { failuresOf } from './trial-runner.ts'
 
 const enoughNodes = defineCheck({

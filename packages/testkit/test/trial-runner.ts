@@ -1,4 +1,4 @@
-import type { AsyncTestRunner } from '../src/index.ts'
+import type { AsyncTestRunner } from '../src/plugin-tester.ts'
 
 /** A test that failed, with what it said. */
 export interface Failure {

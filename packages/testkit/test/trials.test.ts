@@ -1,6 +1,9 @@
 import { defineCheck, defineFact, definePlugin, facts, type Check } from '@restate-preflight/core'
 import { describe, expect, it } from 'vitest'
-import { clusterBuilder, faultCatalogue, faults, stability, testPlugin } from '../src/index.ts'
+import { clusterBuilder, faults } from '../src/index.ts'
+import { stability } from '../src/stability.ts'
+import { faultCatalogue } from '../src/fault-catalogue.ts'
+import { testPlugin } from '../src/plugin-tester.ts'
 import { failuresOf } from './trial-runner.ts'
 
 const sound = defineCheck({

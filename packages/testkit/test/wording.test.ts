@@ -1,6 +1,7 @@
 import { defineCheck, facts } from '@restate-preflight/core'
 import { describe, expect, it } from 'vitest'
-import { clusterBuilder, testCheck } from '../src/index.ts'
+import { clusterBuilder } from '../src/index.ts'
+import { testCheck } from '../src/check-tester.ts'
 import { failuresOf } from './trial-runner.ts'
 
 /** The problems in a text of a check that finds N2, and no peers. */

@@ -1,5 +1,5 @@
-import { type FactDefinition, factOf, facts, type Snapshot } from '@restate-preflight/core'
-import { ofCluster, withFacts } from '@restate-preflight/core/host'
+import { type FactDefinition, facts, type Snapshot } from '@restate-preflight/core'
+import { factOf, ofCluster, withFacts } from '@restate-preflight/core/host'
 import type { CallPosition } from '@restate-preflight/core/model'
 
 /** A snapshot whose facts contain no error text and no key of a call. */

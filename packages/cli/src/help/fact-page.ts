@@ -1,5 +1,5 @@
-import { factOf, type FactDefinition, facts, type Plugin, type Snapshot } from '@restate-preflight/core'
-import { capitalized, collectorsOf } from '@restate-preflight/core/host'
+import { type FactDefinition, facts, type Plugin, type Snapshot } from '@restate-preflight/core'
+import { capitalized, collectorsOf, factOf } from '@restate-preflight/core/host'
 import { manualPage } from './manual.ts'
 
 /** The facts by the words that name them: `facts.NAME` as in a check, and their ID. Custom checks can give their own facts any name. */

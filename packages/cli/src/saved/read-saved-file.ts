@@ -2,7 +2,7 @@ import { createReadStream, statSync } from 'node:fs'
 import { buffer } from 'node:stream/consumers'
 import { gunzipSync } from 'node:zlib'
 import { findMemoryAllowance, fitsInMemory, tooLargeForMemory } from '@restate-preflight/cluster/memory'
-import { type FileLimits, jsonCounter, mebibyte, pastLimit } from '@restate-preflight/config'
+import { type FileLimits, checkJsonLimits, mebibyte, pastLimit } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import { codeOf, fileProblem, messageOf } from '@restate-preflight/core/host'
 import { decodeText } from '@restate-preflight/core/text'
@@ -27,7 +27,7 @@ export const readSavedFile = async (file: string, limits: FileLimits = savedLimi
   if (bytes === null && (maxBytes === limits.bytes || statSync(file).size > limits.bytes))
     throw pastLimit(file, limits, limits.bytes / mebibyte, 'MiB unpacked')
   const text = bytes && decodeText(bytes)
-  if (text !== null && fitsInMemory(jsonCounter(file, limits)(text))) return text
+  if (text !== null && fitsInMemory(checkJsonLimits(text, file, limits))) return text
   throw new PreflightError('RP1026', `${file} is ${tooLargeForMemory}.`, {
     target: file,
     fix: 'Give the container more memory, or raise the limit with NODE_OPTIONS=--max-old-space-size=MEGABYTES.',

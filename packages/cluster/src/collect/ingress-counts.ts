@@ -1,6 +1,6 @@
-import { clusterSubject, factOf, facts, type Snapshot } from '@restate-preflight/core'
+import { clusterSubject, facts, type Snapshot } from '@restate-preflight/core'
 import { parseByteSize } from '@restate-preflight/core/helpers'
-import { withFacts } from '@restate-preflight/core/host'
+import { factOf, withFacts } from '@restate-preflight/core/host'
 import type { IngressCounts } from '@restate-preflight/core/model'
 import type { SnapshotMembers } from './members.ts'
 import { parseMetrics } from '../metrics/parse-metrics.ts'

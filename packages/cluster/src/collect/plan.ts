@@ -1,6 +1,6 @@
 import { facts, type FactDefinition } from '@restate-preflight/core'
-import { laterKeys, type LaterKey } from '@restate-preflight/core/model'
-import { foundationFacts, withSources } from '@restate-preflight/core/host'
+import type { LaterKey } from '@restate-preflight/core/model'
+import { foundationFacts, laterKeys, withSources } from '@restate-preflight/core/host'
 
 /** The requests that the wanted facts need. */
 export interface RequestPlan {

@@ -1,12 +1,5 @@
-import {
-  clusterSubject,
-  factOf,
-  facts,
-  type Fact,
-  type Snapshot,
-  PreflightError,
-} from '@restate-preflight/core'
-import { collectedAt, deploymentFacts, withFacts } from '@restate-preflight/core/host'
+import { clusterSubject, facts, type Fact, type Snapshot, PreflightError } from '@restate-preflight/core'
+import { collectedAt, deploymentFacts, factOf, withFacts } from '@restate-preflight/core/host'
 import { openAdminClient, type AdminClient } from '../admin/admin-client.ts'
 import { queries } from '../admin/queries.ts'
 import { rowsOf } from '../admin/read-services.ts'

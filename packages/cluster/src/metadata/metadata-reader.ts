@@ -1,4 +1,4 @@
-import { errorRecord, type ErrorRecord, factOf, facts, nodeKey, type Snapshot } from '@restate-preflight/core'
+import { errorRecord, type ErrorRecord, facts, nodeKey, type Snapshot } from '@restate-preflight/core'
 import { cachedVersion, isCachedKey } from '@restate-preflight/core/helpers'
 import {
   formatNodeId,
@@ -6,7 +6,7 @@ import {
   type Ident,
   type MetadataServerView,
 } from '@restate-preflight/core/model'
-import type { MetadataAt, MetadataNode, VersionCell } from '@restate-preflight/core/host'
+import { factOf, type MetadataAt, type MetadataNode, type VersionCell } from '@restate-preflight/core/host'
 import { rpcs, toIdent, type VersionedValue } from '@restate-preflight/wire'
 import { assemble } from '../assemble/assemble.ts'
 import { membersOf, type SnapshotMember } from '../collect/members.ts'

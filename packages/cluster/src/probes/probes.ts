@@ -1,6 +1,5 @@
 import {
   errorRecord,
-  factOf,
   facts,
   leadersOf,
   nodeKey,
@@ -13,6 +12,7 @@ import {
 } from '@restate-preflight/core'
 import { ingressNodes } from '@restate-preflight/core/helpers'
 import {
+  factOf,
   isWithoutNodes,
   lifecycleOf,
   ofCluster,

@@ -1,4 +1,5 @@
-import { factOf, facts, type Fact, type Snapshot } from '@restate-preflight/core'
+import { facts, type Fact, type Snapshot } from '@restate-preflight/core'
+import { factOf } from '@restate-preflight/core/host'
 import { openCluster, parseAddresses, type Cluster, type ClusterOptions } from '../../src/index.ts'
 
 export const clusterAt = (addresses: readonly string[], options: Partial<ClusterOptions> = {}): Cluster =>

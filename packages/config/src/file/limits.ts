@@ -1,5 +1,5 @@
 import { PreflightError } from '@restate-preflight/core'
-import { jsonMeter } from '@restate-preflight/core/host'
+import { measureJson } from '@restate-preflight/core/host'
 
 /** How large a file may be. The limits are listed in docs/reference/limits.md. */
 export interface FileLimits {
@@ -40,16 +40,13 @@ export const pastLimit = (label: string, { kind }: FileLimits, limit: number, wh
 const maxEntries = 1_000_000
 
 /**
- * Checks the limits of JSON without parsing it. Call the result with the text, or with each of its parts in order. It returns the memory that
- * parsing the text so far would take, or throws a PreflightError RP1026.
+ * Checks the limits of JSON without parsing it. Returns the memory that parsing it would take.
+ * @throws PreflightError RP1026
  */
-export const jsonCounter = (label: string, limits: FileLimits): ((text: string) => number) => {
-  const measure = jsonMeter()
-  return (text) => {
-    const { depth, entries, values, memoryBytes } = measure(text)
-    if (depth > maxDepth) throw pastLimit(label, limits, maxDepth, 'levels of nesting')
-    if (entries > maxEntries) throw pastLimit(label, limits, maxEntries, 'entries in a list or object')
-    if (values > limits.values) throw pastLimit(label, limits, limits.values, 'values')
-    return memoryBytes
-  }
+export const checkJsonLimits = (text: string, label: string, limits: FileLimits): number => {
+  const { depth, entries, values, memoryBytes } = measureJson(text)
+  if (depth > maxDepth) throw pastLimit(label, limits, maxDepth, 'levels of nesting')
+  if (entries > maxEntries) throw pastLimit(label, limits, maxEntries, 'entries in a list or object')
+  if (values > limits.values) throw pastLimit(label, limits, limits.values, 'values')
+  return memoryBytes
 }

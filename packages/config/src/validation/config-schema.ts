@@ -1,4 +1,4 @@
-import { type Config, severities } from '@restate-preflight/core'
+import type { Config } from '@restate-preflight/core'
 import { parseByteSize } from '@restate-preflight/core/helpers'
 import {
   type AlertConfig,
@@ -17,6 +17,7 @@ import {
   type PolicyConfig,
   type ProfileConfig,
   type ServeConfig,
+  severities,
   unencodedPasswordText,
 } from '@restate-preflight/core/host'
 import * as z from 'zod/mini'

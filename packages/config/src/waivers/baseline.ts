@@ -1,5 +1,5 @@
-import { type Finding, PreflightError, severities } from '@restate-preflight/core'
-import { isRecord, refuseUnknownVersion, worstSeverity } from '@restate-preflight/core/host'
+import { type Finding, PreflightError } from '@restate-preflight/core'
+import { isRecord, refuseUnknownVersion, severities, worstSeverity } from '@restate-preflight/core/host'
 import type { Waiver, WaiverSet } from '@restate-preflight/engine'
 
 const format = 'restate-preflight/baseline'

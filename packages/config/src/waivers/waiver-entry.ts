@@ -1,6 +1,6 @@
 import { matchesPattern, type Waiver } from '@restate-preflight/engine'
-import { severities, type Severity, type Target, type TargetKind } from '@restate-preflight/core'
-import { dayMs, instantOf, isRecord, type WaiverEntry } from '@restate-preflight/core/host'
+import type { Severity, Target, TargetKind } from '@restate-preflight/core'
+import { dayMs, instantOf, isRecord, severities, type WaiverEntry } from '@restate-preflight/core/host'
 import * as z from 'zod/mini'
 import { type Mistake, shown, suggestion } from '../mistake.ts'
 import { accepted, acceptedText, filledList, mistakesIn, settings } from '../validation/schema.ts'

@@ -12,37 +12,28 @@ export interface JsonSize {
 /** Entries are not counted below this depth. */
 const countedDepth = 128
 
-/**
- * Measures JSON without parsing it, because parsing takes up to 30 times the size of the text in memory. Call the result with the text, or
- * with each of its parts in order. It returns the size so far.
- */
-export const jsonMeter = (): ((text: string) => JsonSize) => {
+/** Measures JSON without parsing it, because parsing takes up to 30 times the size of the text in memory. */
+export const measureJson = (text: string): JsonSize => {
   const commasByDepth = new Uint32Array(countedDepth)
-  let state = { level: 0, depth: 0, commas: 0, mostCommas: 0, containers: 0, isInString: false, skipped: 0 }
-  let length = 0
-  return (text) => {
-    // Local variables make the loop several times faster.
-    let { level, depth, commas, mostCommas, containers, isInString, skipped: index } = state
-    for (; index < text.length; index++) {
-      const code = text.charCodeAt(index)
-      if (code === quote) isInString = !isInString
-      else if (isInString) index += code === backslash ? 1 : 0
-      else if (code === comma) {
-        commas++
-        const own = (commasByDepth[level] ?? 0) + 1
-        commasByDepth[level] = own
-        if (own > mostCommas) mostCommas = own
-      } else if (code === openBrace || code === openBracket) {
-        containers++
-        if (++level > depth) depth = level
-        commasByDepth[level] = 0
-      } else if ((code === closeBrace || code === closeBracket) && level > 0) level--
-    }
-    state = { level, depth, commas, mostCommas, containers, isInString, skipped: index - text.length }
-    length += text.length
-    const memoryBytes = 3 * length + 128 * containers + 40 * commas
-    return { values: commas + containers, depth, entries: mostCommas + 1, memoryBytes }
+  let [level, depth, commas, mostCommas, containers] = [0, 0, 0, 0, 0]
+  let isInString = false
+  for (let index = 0; index < text.length; index++) {
+    const code = text.charCodeAt(index)
+    if (code === quote) isInString = !isInString
+    else if (isInString) index += code === backslash ? 1 : 0
+    else if (code === comma) {
+      commas++
+      const own = (commasByDepth[level] ?? 0) + 1
+      commasByDepth[level] = own
+      if (own > mostCommas) mostCommas = own
+    } else if (code === openBrace || code === openBracket) {
+      containers++
+      if (++level > depth) depth = level
+      commasByDepth[level] = 0
+    } else if ((code === closeBrace || code === closeBracket) && level > 0) level--
   }
+  const memoryBytes = 3 * text.length + 128 * containers + 40 * commas
+  return { values: commas + containers, depth, entries: mostCommas + 1, memoryBytes }
 }
 
 const quote = 0x22

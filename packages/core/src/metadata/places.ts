@@ -1,4 +1,4 @@
-import { epochKey, laterKeys, metadataKeys, type Ident, type PartitionTable } from '../model/index.ts'
+import { epochKey, metadataKeys, type Ident, type LaterKey, type PartitionTable } from '../model/index.ts'
 
 /** The keys that nodes cache and return (`GetMetadata`). */
 export const cachedKeys = [...metadataKeys, 'schema_registry'] as const
@@ -19,6 +19,9 @@ export const cachedVersionNames = {
 /** The version of a key in the cache of a node, as GetIdent reports it; 0 if the node does not have the key. */
 export const cachedVersion = ({ cachedVersions }: Ident, key: CachedKey): number =>
   cachedVersions[cachedVersionNames[key]]
+
+/** The keys that are created with their first use. */
+export const laterKeys = ['schema_registry', 'rule_book'] as const satisfies readonly LaterKey[]
 
 /** The keys that do not depend on the number of partitions. Some do not exist until they are first used. */
 export const wellKnownKeys = [...metadataKeys, ...laterKeys] as const

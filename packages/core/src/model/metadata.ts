@@ -4,9 +4,7 @@ export const metadataKeys = ['nodes_config', 'partition_table', 'bifrost_config'
 export type MetadataKey = (typeof metadataKeys)[number]
 
 /** Keys that are created with their first use, that is, with the first deployment and the first limit. Rules exist since 1.7. */
-export const laterKeys = ['schema_registry', 'rule_book'] as const
-/** One of `laterKeys`. */
-export type LaterKey = (typeof laterKeys)[number]
+export type LaterKey = 'schema_registry' | 'rule_book'
 
 /** The key of a partition's epoch metadata. */
 export const epochKey = (partitionId: number): string => `pp_epoch_${partitionId}`

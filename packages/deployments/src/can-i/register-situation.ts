@@ -1,7 +1,8 @@
-import { type ErrorRecord, factOf, facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { type ErrorRecord, facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import {
   dayMs,
   deploymentFacts,
+  factOf,
   handlerKey,
   type IgnoredOption,
   type Manifest,

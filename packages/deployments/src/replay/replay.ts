@@ -1,5 +1,5 @@
-import { type ErrorRecord, factOf, facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { instantOf, type Replayer, toErrorRecord } from '@restate-preflight/core/host'
+import { type ErrorRecord, facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { factOf, instantOf, type Replayer, toErrorRecord } from '@restate-preflight/core/host'
 import {
   abortCause,
   type Clock,

@@ -1,4 +1,5 @@
-import { factOf, facts, PreflightError, type Snapshot, valueOf } from '@restate-preflight/core'
+import { facts, PreflightError, type Snapshot, valueOf } from '@restate-preflight/core'
+import { factOf } from '@restate-preflight/core/host'
 import type { Deployment, Instant } from '@restate-preflight/core/model'
 import {
   type Decide,

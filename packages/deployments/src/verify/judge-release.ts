@@ -1,12 +1,5 @@
-import {
-  type ErrorRecord,
-  type FactDefinition,
-  factOf,
-  facts,
-  type Snapshot,
-  valueOf,
-} from '@restate-preflight/core'
-import { actionsFor, secondOf, toAction } from '@restate-preflight/core/host'
+import { type ErrorRecord, type FactDefinition, facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { actionsFor, factOf, secondOf, toAction } from '@restate-preflight/core/host'
 import type { Instant } from '@restate-preflight/core/model'
 import type { AwaitedRollout } from './awaited-rollout.ts'
 import {

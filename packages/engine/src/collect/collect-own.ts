@@ -6,7 +6,6 @@ import {
   type ErrorRecord,
   type Fact,
   type HttpClient,
-  factOf,
   facts,
   type Options,
   PreflightError,
@@ -17,6 +16,7 @@ import {
 import type { Json } from '@restate-preflight/core/model'
 import {
   type Collector,
+  factOf,
   fileThatCreated,
   instantOf,
   maskText,

@@ -2,14 +2,13 @@ import {
   defineCheck,
   defineFact,
   facts,
-  factOf,
   PreflightError,
   type CollectorContext,
   type Fact,
   type SubjectKind,
 } from '@restate-preflight/core'
 import type { Json } from '@restate-preflight/core/model'
-import type { PluginFact } from '@restate-preflight/core/host'
+import { factOf, type PluginFact } from '@restate-preflight/core/host'
 import { clusterBuilder, testTime } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { runChecks } from '../run/run.ts'

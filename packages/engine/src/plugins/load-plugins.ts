@@ -7,6 +7,7 @@ import { acceptPlugin, codeOf, messageOf, unloadableOnThisNode } from '@restate-
 import { isVersionRange } from '../judge/applies.ts'
 import { TimeLimitReached, withTimeLimit } from '../judge/time-limit.ts'
 import { importFile } from './import-file.ts'
+import { withDeadline } from './with-deadline.ts'
 import { stackPosition } from './stack-position.ts'
 
 /** A plugin in the configuration: a package name, a path relative to the configuration file, or the plugin object. */
@@ -113,16 +114,10 @@ const importWithin = async (
     if (error instanceof TimeLimitReached) throw tooSlow(specifier, limitMs)
     if (!isAsyncModule(error)) throw loadFailure(specifier, file, error)
   }
-  let timer: NodeJS.Timeout | undefined
-  const deadline = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(tooSlow(specifier, limitMs)), limitMs)
-  })
   try {
-    return await Promise.race([importFile(file), deadline])
+    return await withDeadline(importFile(file), limitMs, () => tooSlow(specifier, limitMs))
   } catch (error) {
     throw PreflightError.is(error) ? error : loadFailure(specifier, file, error)
-  } finally {
-    clearTimeout(timer)
   }
 }
 

@@ -1,5 +1,5 @@
-import { defineFact, errorRecord, facts, factOf } from '@restate-preflight/core'
-import { lifecycleOf, type Recording } from '@restate-preflight/core/host'
+import { defineFact, errorRecord, facts } from '@restate-preflight/core'
+import { factOf, lifecycleOf, type Recording } from '@restate-preflight/core/host'
 import type { Json } from '@restate-preflight/core/model'
 import { redactRecording } from './redact.ts'
 import { createHash } from 'node:crypto'

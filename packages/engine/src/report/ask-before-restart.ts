@@ -3,16 +3,8 @@
  * @packageDocumentation
  */
 
-import {
-  type Action,
-  factOf,
-  facts,
-  nodeNames,
-  preflight,
-  type Snapshot,
-  valueOf,
-} from '@restate-preflight/core'
-import { errorKind, lifecycleOf, toAction } from '@restate-preflight/core/host'
+import { type Action, facts, nodeNames, preflight, type Snapshot, valueOf } from '@restate-preflight/core'
+import { errorKind, factOf, lifecycleOf, toAction } from '@restate-preflight/core/host'
 import type { RestartAnswer } from './judge-restarts.ts'
 
 /** Without the metadata store, `can-i` cannot find what a run has missed, and would only delay the way back to a quorum. */

@@ -4,7 +4,6 @@ import {
   compareText,
   componentsOf,
   type ErrorRecord,
-  factOf,
   facts,
   type Finding,
   type Lifecycle,
@@ -15,6 +14,7 @@ import {
 import {
   type AbortCause,
   actionsFor,
+  factOf,
   isWithoutNodes,
   partsOf,
   pluginOf,

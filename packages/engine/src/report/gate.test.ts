@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { errorRecord, type Finding, severities, type Severity } from '@restate-preflight/core'
+import { errorRecord, type Finding, type Severity } from '@restate-preflight/core'
+import { severities } from '@restate-preflight/core/host'
 import type { GatePolicy, PolicyRules } from './verdict.ts'
 import { gateOf, isAwaited, type GateEvidence } from './gate.ts'
 import type { CheckReport } from './report.ts'

@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { severities, type Finding, type Severity } from '@restate-preflight/core'
+import type { Finding, Severity } from '@restate-preflight/core'
+import { severities } from '@restate-preflight/core/host'
 import { gradeOf, gradeMarkOf, type GradedFinding } from './grade.ts'
 
 const finding = (severity: Severity, details: Partial<Finding> = {}): Finding => ({

@@ -1,4 +1,5 @@
-import { factOf, facts, type Snapshot } from '@restate-preflight/core'
+import { facts, type Snapshot } from '@restate-preflight/core'
+import { factOf } from '@restate-preflight/core/host'
 
 /** By default, admin nodes refresh their view every 1.5 s (`admin.heartbeat-interval`), and a snapshot takes up to 0.4 s. */
 const overdueMs = 1_900

@@ -1,5 +1,5 @@
-import { type Fact, factOf, facts, type FindingDraft, type Snapshot } from '@restate-preflight/core'
-import { errorKind } from '@restate-preflight/core/host'
+import { type Fact, facts, type FindingDraft, type Snapshot } from '@restate-preflight/core'
+import { errorKind, factOf } from '@restate-preflight/core/host'
 import { isSameFinding } from './confirm/same-finding.ts'
 import { draftsIn, type FoundDraft, type JudgedPlan } from '../judge/judge.ts'
 

@@ -7,7 +7,6 @@ import {
   type Message,
   type Plugin,
   PreflightError,
-  severities,
   type Severity,
   type Snapshot,
   valueOf,
@@ -21,6 +20,7 @@ import {
   onlyForSteps,
   pluginOf,
   refuseDuplicateChecks,
+  severities,
 } from '@restate-preflight/core/host'
 import { compareForBans } from './ban-history.ts'
 import { matchesPattern } from './matches-pattern.ts'

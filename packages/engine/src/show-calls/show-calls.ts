@@ -1,7 +1,6 @@
 import {
   type ErrorRecord,
   type FactDefinition,
-  factOf,
   facts,
   preflight,
   PreflightError,
@@ -13,6 +12,7 @@ import {
   actionsFor,
   type CallPlace,
   type CallReader,
+  factOf,
   handlerKey,
   toAction,
   toErrorRecord,

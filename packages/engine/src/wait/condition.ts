@@ -1,7 +1,6 @@
 import {
   type ClusterState,
   type FactDefinition,
-  factOf,
   facts,
   type Lifecycle,
   nodeKey,
@@ -12,6 +11,7 @@ import {
 import {
   canFollow,
   clusterStateTable,
+  factOf,
   foundationFacts,
   isWithoutNodes,
   noFabricAddress,

@@ -1,6 +1,6 @@
-import { agree, factOf, facts, type Lifecycle, type Snapshot, valueOf } from '@restate-preflight/core'
+import { agree, facts, type Lifecycle, type Snapshot, valueOf } from '@restate-preflight/core'
 import { wasExamined } from '@restate-preflight/core/helpers'
-import { isWithoutNodes, outagesIn, waitingLeaders } from '@restate-preflight/core/host'
+import { factOf, isWithoutNodes, outagesIn, waitingLeaders } from '@restate-preflight/core/host'
 import { factsInDoubt, withDerivedFacts } from '../run/confirm/derived-facts.ts'
 import { doubtAboutWrites } from './recent-writes.ts'
 import { findEvidence, noEvidence } from '../report/evidence.ts'

@@ -3,7 +3,8 @@
  * @packageDocumentation
  */
 
-import { factOf, facts, type Snapshot } from '@restate-preflight/core'
+import { facts, type Snapshot } from '@restate-preflight/core'
+import { factOf } from '@restate-preflight/core/host'
 import { withDerivedFacts } from '../run/confirm/derived-facts.ts'
 import { isInDoubt } from '../run/confirm/doubt.ts'
 import { stuckAfterMs } from '../run/confirm/stuck-leaders.ts'

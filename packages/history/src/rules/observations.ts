@@ -1,5 +1,5 @@
-import { type Finding, isSkipped } from '@restate-preflight/core'
-import { isCounted } from '@restate-preflight/core/host'
+import type { Finding } from '@restate-preflight/core'
+import { isCounted, isSkipped } from '@restate-preflight/core/host'
 import { type NodeReport, outagesInReport, type Report } from '@restate-preflight/engine'
 import { callObservationsOf, wouldShowOutage } from './call-observations.ts'
 import type { SubjectState, PeriodKind } from './period.ts'

@@ -3,7 +3,7 @@ import type { RequestListener, Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { getRequestListener } from '@hono/node-server'
 import { PreflightError } from '@restate-preflight/core'
-import { jsonMeter, toErrorRecord } from '@restate-preflight/core/host'
+import { measureJson, toErrorRecord } from '@restate-preflight/core/host'
 import { Hono } from 'hono'
 import { bodyLimit } from 'hono/body-limit'
 import { HTTPException } from 'hono/http-exception'
@@ -34,7 +34,7 @@ export const webhookListener = (
 ): RequestListener => {
   const app = new Hono()
   app.post('/validate/*', bodyLimit({ maxSize: maxBodyBytes }), async (context) => {
-    if (jsonMeter()(await context.req.text()).memoryBytes > maxParsedBytes) throw new HTTPException(413)
+    if (measureJson(await context.req.text()).memoryBytes > maxParsedBytes) throw new HTTPException(413)
     const request = requestIn(await context.req.json().catch(() => null))
     const deadlineMs = deadlineFor(context.req.query('timeout'))
     return context.json(reviewOf(request, await admit(request, deadlineMs, context.req.path)))

@@ -1,6 +1,6 @@
-import { factOf, facts, type Snapshot } from '@restate-preflight/core'
+import { facts, type Snapshot } from '@restate-preflight/core'
 import { isBefore, minorOf } from '@restate-preflight/core/helpers'
-import { storedCalls } from '@restate-preflight/core/host'
+import { factOf, storedCalls } from '@restate-preflight/core/host'
 import { nodeOf } from './pod-nodes.ts'
 import type { WithNodes } from './question.ts'
 import { getsTemplate } from './stateful-set.ts'

@@ -1,5 +1,5 @@
-import { factOf, facts, type Lifecycle, nodeKey, type Outage } from '@restate-preflight/core'
-import { isProbed } from '@restate-preflight/core/host'
+import { facts, type Lifecycle, nodeKey, type Outage } from '@restate-preflight/core'
+import { factOf, isProbed } from '@restate-preflight/core/host'
 import type { Blocker } from '@restate-preflight/engine/parts'
 import { type Judged, noDetails } from '../question/question.ts'
 import type { Modelled } from '../question/situation.ts'

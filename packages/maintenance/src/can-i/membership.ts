@@ -1,12 +1,5 @@
-import {
-  type ClusterState,
-  factOf,
-  facts,
-  type NodeState,
-  type Snapshot,
-  valueOf,
-} from '@restate-preflight/core'
-import { lifecycleOf } from '@restate-preflight/core/host'
+import { type ClusterState, facts, type NodeState, type Snapshot, valueOf } from '@restate-preflight/core'
+import { factOf, lifecycleOf } from '@restate-preflight/core/host'
 import {
   type Decide,
   done,

@@ -3,8 +3,8 @@
  * @packageDocumentation
  */
 
-import { factOf, facts, hasExternalMetadataStore, preflight, valueOf } from '@restate-preflight/core'
-import { toAction } from '@restate-preflight/core/host'
+import { facts, hasExternalMetadataStore, preflight, valueOf } from '@restate-preflight/core'
+import { factOf, toAction } from '@restate-preflight/core/host'
 import { isInDoubt } from '@restate-preflight/engine/parts'
 import { compared, progressPauseMs } from './progress.ts'
 import { type Judged, noDetails } from '../question/question.ts'

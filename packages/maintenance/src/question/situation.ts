@@ -4,14 +4,13 @@ import {
   componentsOf,
   type Effect,
   type ErrorRecord,
-  factOf,
   facts,
   nodeKey,
   type Snapshot,
   valuesOf,
   without,
 } from '@restate-preflight/core'
-import { beforeStep, disputesIn, partsOf, isDown } from '@restate-preflight/core/host'
+import { beforeStep, disputesIn, factOf, partsOf, isDown } from '@restate-preflight/core/host'
 import type { StepResults } from '@restate-preflight/engine/parts'
 import type { ClusterReading } from './danger.ts'
 import type { Judged, Question } from './question.ts'

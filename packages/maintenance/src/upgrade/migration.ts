@@ -1,6 +1,13 @@
-import { agree, factOf, valueOf, versionsInUse } from '@restate-preflight/core'
+import { agree, valueOf, versionsInUse } from '@restate-preflight/core'
 import { minorOf } from '@restate-preflight/core/helpers'
-import { elapsed, formatDuration, type Migration, storedCalls, toAction } from '@restate-preflight/core/host'
+import {
+  elapsed,
+  factOf,
+  formatDuration,
+  type Migration,
+  storedCalls,
+  toAction,
+} from '@restate-preflight/core/host'
 import type { NodesConfiguration } from '@restate-preflight/core/model'
 import { type Judged, noDetails, sameQuestion } from '../question/question.ts'
 import type { Modelled } from '../question/situation.ts'

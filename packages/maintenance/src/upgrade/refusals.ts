@@ -1,15 +1,6 @@
-import {
-  agree,
-  counted,
-  factOf,
-  facts,
-  list,
-  preflight,
-  type Snapshot,
-  valueOf,
-} from '@restate-preflight/core'
+import { agree, counted, facts, list, preflight, type Snapshot, valueOf } from '@restate-preflight/core'
 import { changeCalls, rejectedDeployments, selectionOf } from '@restate-preflight/core/helpers'
-import { countOf, storedCalls, toAction } from '@restate-preflight/core/host'
+import { countOf, factOf, storedCalls, toAction } from '@restate-preflight/core/host'
 import { type Judged, noDetails, sameQuestion } from '../question/question.ts'
 import { endedProtocol, mayHaveEndedCalls, whyUncounted } from './ended-calls.ts'
 import { pathRefusal, type UpgradeRefusal, type VersionSituation } from './path.ts'

@@ -1,6 +1,6 @@
-import { type Fact, factOf, facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { type Fact, facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { hasAbility } from '@restate-preflight/core/helpers'
-import { ofCluster, storedCalls, type StoredCalls, withFacts } from '@restate-preflight/core/host'
+import { factOf, ofCluster, storedCalls, type StoredCalls, withFacts } from '@restate-preflight/core/host'
 import type { SnapshotSource } from '@restate-preflight/engine'
 import type { Question } from '../question/question.ts'
 import { endedProtocol, mayHaveEndedCalls } from './ended-calls.ts'

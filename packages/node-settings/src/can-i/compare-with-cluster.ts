@@ -1,6 +1,6 @@
-import { type ActionText, factOf, facts, list, type Snapshot, valueOf } from '@restate-preflight/core'
+import { type ActionText, facts, list, type Snapshot, valueOf } from '@restate-preflight/core'
 import { firstOf } from '@restate-preflight/core/helpers'
-import { actionsFor, lifecycleOf } from '@restate-preflight/core/host'
+import { actionsFor, factOf, lifecycleOf } from '@restate-preflight/core/host'
 import {
   formatReplication,
   type NodesConfiguration,

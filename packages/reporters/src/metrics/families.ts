@@ -1,8 +1,9 @@
-import { severities, type Severity } from '@restate-preflight/core'
+import type { Severity } from '@restate-preflight/core'
 import {
   clusterStates,
   identifyingAddress,
   nodeStates,
+  severities,
   type Standing,
   standingOf,
   standings,

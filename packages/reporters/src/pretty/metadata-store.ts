@@ -1,5 +1,4 @@
-import { isSkipped } from '@restate-preflight/core'
-import { bytesText, secondsText } from '@restate-preflight/core/host'
+import { bytesText, isSkipped, secondsText } from '@restate-preflight/core/host'
 import type {
   MetadataAccessReport,
   MetadataServerReport,

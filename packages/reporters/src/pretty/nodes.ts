@@ -1,5 +1,5 @@
-import { isSkipped, nodeName, type NodeState } from '@restate-preflight/core'
-import { ageText } from '@restate-preflight/core/host'
+import { nodeName, type NodeState } from '@restate-preflight/core'
+import { ageText, isSkipped } from '@restate-preflight/core/host'
 import type { NodeReport } from '@restate-preflight/engine'
 import { hanging, wrap } from '../screen/layout.ts'
 import { outcomeMarks } from '../screen/marks.ts'

@@ -2,12 +2,11 @@ import {
   agree,
   counted,
   hasExternalMetadataStore,
-  isSkipped,
   list,
   nodeName,
   type Subsystem,
 } from '@restate-preflight/core'
-import { storeIsEmpty, type Tolerance } from '@restate-preflight/core/host'
+import { isSkipped, storeIsEmpty, type Tolerance } from '@restate-preflight/core/host'
 import {
   type ClusterReport,
   isServiceOutage,

@@ -1,6 +1,6 @@
 import { isIncomplete, type Report } from '@restate-preflight/engine'
-import { severities, type Finding, type Severity } from '@restate-preflight/core'
-import { actionText, standingOf } from '@restate-preflight/core/host'
+import type { Finding, Severity } from '@restate-preflight/core'
+import { actionText, severities, standingOf } from '@restate-preflight/core/host'
 import { findingText } from '../finding-text.ts'
 import { escapeControls } from '../json.ts'
 import { headlineForPrograms } from '../summary/headline.ts'

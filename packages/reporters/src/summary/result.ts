@@ -1,10 +1,11 @@
 import { hasOpenTargets, type Report, type Verdict } from '@restate-preflight/engine'
-import { agree, counted, type Finding, list, severities } from '@restate-preflight/core'
+import { agree, counted, type Finding, list } from '@restate-preflight/core'
 import {
   compareSeverity,
   isCustomCheck,
   isHiddenByWaiver,
   pluginOf,
+  severities,
   standingOf,
 } from '@restate-preflight/core/host'
 import { checkedPlugins, isIdle, uncheckedPlugins, unknownChecks } from './plugin-lines.ts'

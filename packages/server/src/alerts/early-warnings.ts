@@ -4,8 +4,7 @@
  * @packageDocumentation
  */
 
-import { isSkipped } from '@restate-preflight/core'
-import { compareSeverity, isCounted } from '@restate-preflight/core/host'
+import { compareSeverity, isCounted, isSkipped } from '@restate-preflight/core/host'
 import { isServiceOutage, outagesInReport, type Report } from '@restate-preflight/engine'
 import { withoutOutages } from './share.ts'
 

@@ -1,4 +1,4 @@
-import { jsonMeter } from '@restate-preflight/core/host'
+import { measureJson } from '@restate-preflight/core/host'
 import type { Json } from '@restate-preflight/core/model'
 import { Mismatch, type Read } from './cursor.ts'
 import type { FlexValue } from './flex-value.ts'
@@ -14,7 +14,7 @@ const maxJsonValues = 200_000
 
 /** Parses a JSON text to the tree that the readers use, with exact integers. Throws `Mismatch` if it is invalid. */
 export const parseJson = (text: string): FlexValue => {
-  if (text.length > maxJsonValues && jsonMeter()(text).values > maxJsonValues)
+  if (text.length > maxJsonValues && measureJson(text).values > maxJsonValues)
     throw new Mismatch(`expected JSON with at most ${maxJsonValues} values`)
   try {
     // A reviver is slow, and numbers with fewer digits are always exact.

@@ -1,2 +1,2 @@
-/** Tests for checks, with any test runner. */
+/** Builders and test cases for checks. */
 export * from '@restate-preflight/testkit'

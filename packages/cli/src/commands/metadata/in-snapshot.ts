@@ -1,6 +1,6 @@
 import { codecName } from '@restate-preflight/cluster'
-import { errorRecord, type ErrorRecord, factOf, facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { keysOf } from '@restate-preflight/core/host'
+import { errorRecord, type ErrorRecord, facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { factOf, keysOf } from '@restate-preflight/core/host'
 import { codecs, type Json } from '@restate-preflight/core/model'
 import {
   contentsOfSnapshot,

@@ -1,7 +1,9 @@
-import { factOf, facts, type Snapshot, valueOf, valuesOf } from '@restate-preflight/core'
-import { codecName, epochKey, laterKeys } from '@restate-preflight/core/model'
+import { facts, type Snapshot, valueOf, valuesOf } from '@restate-preflight/core'
+import { codecName, epochKey } from '@restate-preflight/core/model'
 import {
   bodyVersionOf,
+  factOf,
+  laterKeys,
   type MetadataContent,
   type MetadataObject,
   modifiedAtOf,

@@ -1,10 +1,8 @@
 import {
   compareText,
   type Fact,
-  factOf,
   facts,
   isOutOfReach,
-  isSkipped,
   majority,
   nodeKey,
   type Snapshot,
@@ -12,7 +10,7 @@ import {
   valuesOf,
 } from '@restate-preflight/core'
 import { newestRaftConfiguration, raftMembers } from '@restate-preflight/core/helpers'
-import { viewWithRaftLeader } from '@restate-preflight/core/host'
+import { factOf, isSkipped, viewWithRaftLeader } from '@restate-preflight/core/host'
 import type { MetadataServerStatus, MetadataServerView, U64 } from '@restate-preflight/core/model'
 
 /** The Raft group of the metadata store, as its servers report it. The view of a server can be up to 5 s old. */

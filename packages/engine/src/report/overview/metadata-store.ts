@@ -1,11 +1,4 @@
-import {
-  compareText,
-  type ErrorRecord,
-  factOf,
-  facts,
-  type Snapshot,
-  valuesOf,
-} from '@restate-preflight/core'
+import { compareText, type ErrorRecord, facts, type Snapshot, valuesOf } from '@restate-preflight/core'
 import type {
   DatabaseMetrics,
   Instant,
@@ -14,7 +7,7 @@ import type {
   RepeatedElections,
 } from '@restate-preflight/core/model'
 import { repeatedElections, type ValueLimit, valueLimitIn } from '@restate-preflight/core/helpers'
-import { membersIn, termReadingOf, weaknessIn } from '@restate-preflight/core/host'
+import { factOf, membersIn, termReadingOf, weaknessIn } from '@restate-preflight/core/host'
 
 /** The metadata store as seen by each node, and its storage (`status --metadata`, audits and `serve`). Reports before 0.1.3 have only `nodes`. */
 export interface MetadataStoreReport {

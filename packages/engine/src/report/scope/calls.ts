@@ -1,15 +1,6 @@
-import {
-  agree,
-  counted,
-  factOf,
-  facts,
-  list,
-  nodeNames,
-  type Snapshot,
-  valueOf,
-} from '@restate-preflight/core'
+import { agree, counted, facts, list, nodeNames, type Snapshot, valueOf } from '@restate-preflight/core'
 import { firstOf, wasExamined } from '@restate-preflight/core/helpers'
-import { hasResults, listNodes } from '@restate-preflight/core/host'
+import { factOf, hasResults, listNodes } from '@restate-preflight/core/host'
 import type { CallProbes, IngressProbes } from '@restate-preflight/core/model'
 import { type ExaminedPart, unexaminedPart, type Observations } from './examination.ts'
 import { lostRequestsText } from './lost-requests.ts'

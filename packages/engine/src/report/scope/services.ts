@@ -1,13 +1,6 @@
+import { agree, counted, facts, type FindingDraft, type Snapshot, valueOf } from '@restate-preflight/core'
 import {
-  agree,
-  counted,
   factOf,
-  facts,
-  type FindingDraft,
-  type Snapshot,
-  valueOf,
-} from '@restate-preflight/core'
-import {
   isAboutServices,
   pluginOf,
   retainsCalls,

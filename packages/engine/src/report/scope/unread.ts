@@ -1,5 +1,5 @@
-import { type Fact, factOf, facts, list, type Snapshot } from '@restate-preflight/core'
-import { capitalized } from '@restate-preflight/core/host'
+import { type Fact, facts, list, type Snapshot } from '@restate-preflight/core'
+import { capitalized, factOf } from '@restate-preflight/core/host'
 
 /** What answering nodes were asked for in vain, as a sentence; null if there is nothing. Each of these facts can hide a failure. */
 export const unreadText = (snapshot: Snapshot): string | null => {

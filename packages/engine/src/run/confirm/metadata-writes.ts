@@ -4,8 +4,8 @@
  * @packageDocumentation
  */
 
-import { type Fact, factOf, facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { collectedAt } from '@restate-preflight/core/host'
+import { type Fact, facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { collectedAt, factOf } from '@restate-preflight/core/host'
 import type { MetadataWrites, WritesOfNode } from '@restate-preflight/core/model'
 import { inDoubt, type OtherSnapshot } from './doubt.ts'
 

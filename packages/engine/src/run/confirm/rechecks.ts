@@ -1,12 +1,5 @@
-import {
-  type Check,
-  factOf,
-  facts,
-  type FindingDraft,
-  type Snapshot,
-  type Target,
-} from '@restate-preflight/core'
-import { lifecycleOf, neededFacts, type Outcome, type Recording } from '@restate-preflight/core/host'
+import { type Check, facts, type FindingDraft, type Snapshot, type Target } from '@restate-preflight/core'
+import { factOf, lifecycleOf, neededFacts, type Outcome, type Recording } from '@restate-preflight/core/host'
 import { withoutExplained } from '../../judge/explained.ts'
 import { draftsIn, type FoundDraft, judgeSnapshot, type JudgedPlan } from '../../judge/judge.ts'
 import { type JudgedCheck, severityOf } from '../../judge/judged-check.ts'

@@ -1,5 +1,5 @@
-import { type Fact, type FactDefinition, factOf, facts, type Snapshot } from '@restate-preflight/core'
-import { isDown, withFacts } from '@restate-preflight/core/host'
+import { type Fact, type FactDefinition, facts, type Snapshot } from '@restate-preflight/core'
+import { factOf, isDown, withFacts } from '@restate-preflight/core/host'
 import type { CallProbes } from '@restate-preflight/core/model'
 
 /**

@@ -4,16 +4,8 @@
  * @packageDocumentation
  */
 
-import {
-  type Fact,
-  factOf,
-  facts,
-  type NodeEntry,
-  nodeNames,
-  type Snapshot,
-  valueOf,
-} from '@restate-preflight/core'
-import { isDown, loopRestarts, type Restarts, withFacts } from '@restate-preflight/core/host'
+import { type Fact, facts, type NodeEntry, nodeNames, type Snapshot, valueOf } from '@restate-preflight/core'
+import { factOf, isDown, loopRestarts, type Restarts, withFacts } from '@restate-preflight/core/host'
 
 /** What the reads of the last two minutes have shown of each node. By address, because a node has no ID while the whole cluster is down. */
 export type Glimpses = ReadonlyMap<string, readonly Glimpse[]>

@@ -4,8 +4,8 @@
  * @packageDocumentation
  */
 
-import { type Fact, factOf, facts, nodeKey, type Snapshot, valueOf } from '@restate-preflight/core'
-import { type BrokenLogLinks, collectedAt, isDown } from '@restate-preflight/core/host'
+import { type Fact, facts, nodeKey, type Snapshot, valueOf } from '@restate-preflight/core'
+import { type BrokenLogLinks, collectedAt, factOf, isDown } from '@restate-preflight/core/host'
 import { inDoubt, type OtherSnapshot } from '../confirm/doubt.ts'
 import { maxSilentSeconds, type OpenLoglet, openLoglets } from './open-loglets.ts'
 
