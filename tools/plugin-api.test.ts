@@ -19,7 +19,7 @@ it('the page of the plugin API only names exports of core', () => {
   )
   const exported = new Set(
     sources.flatMap((text) =>
-      [...text.matchAll(/^export (?:const|class|interface|type) (\w+)/gm)].map(([, name]) => name),
+      [...text.matchAll(/^export (?:const|function|class|interface|type) (\w+)/gm)].map(([, name]) => name),
     ),
   )
   expect(named.length).toBeGreaterThan(10)

@@ -29,7 +29,7 @@ export const apiPackages = (): readonly ApiPackage[] =>
       readFileSync(join(root, 'packages', name, 'package.json'), 'utf8'),
     ) as Manifest
     const entries = Object.entries(exports).flatMap(([entry, target]) =>
-      typeof target === 'string' || ['./internal', './text'].includes(entry)
+      typeof target === 'string' || ['./comparable', './internal', './text'].includes(entry)
         ? []
         : [{ entry, file: posix.join('packages', name, target['@restate-preflight/source']) }],
     )

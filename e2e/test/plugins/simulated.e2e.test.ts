@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { startCluster, type LocalCluster, type ServerVersion } from '@restate-preflight/local-cluster'
 import { simulate, type SimulatedCluster, type Step } from '@restate-preflight/testkit/simulation'
-import { comparable } from '@restate-preflight/testkit/internal'
+import { comparable } from '@restate-preflight/testkit/comparable'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { eventually } from '../../src/eventually.ts'
 import { playStep } from './play-step.ts'

@@ -1,7 +1,7 @@
 import { facts, valueOf } from '@restate-preflight/core'
 import { isCounted } from '@restate-preflight/core/host'
 import { simulate } from '@restate-preflight/testkit/simulation'
-import { comparable } from '@restate-preflight/testkit/internal'
+import { comparable } from '@restate-preflight/testkit/comparable'
 import { describe, expect, it, vi } from 'vitest'
 import { checkSimulated } from './simulated.ts'
 import { summary } from './summary.ts'

@@ -9,7 +9,7 @@ import {
   type SimulatedVersion,
   type Step,
 } from '@restate-preflight/testkit/simulation'
-import { comparable } from '@restate-preflight/testkit/internal'
+import { comparable } from '@restate-preflight/testkit/comparable'
 import { describe, expect, it } from 'vitest'
 import { judge, missingFacts } from './judge.ts'
 import { checkSimulated } from './simulated.ts'

@@ -1,4 +1,3 @@
 /** What the tests and tools of this repository use, and the package does not export. */
 export * from './pages.ts'
 export { sampleClusters } from './sample-clusters.ts'
-export { comparable, type Comparable } from './simulation/comparable.ts'
