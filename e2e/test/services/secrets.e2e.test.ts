@@ -86,7 +86,7 @@ export default definePlugin('acme', [
   quoting('broken', { broken }),
 ])`
 
-const folder = fixture('secrets')
+const folder = fixture('planted')
 const config = fixture('secrets.json')
 const printed: string[] = []
 
@@ -270,7 +270,7 @@ describe('no secret leaves', () => {
   })
 
   it('in the rollback, which reads the addresses from Restate', async () => {
-    const rolledBack = await rollBack('secrets/verify', ['--move-all'])
+    const rolledBack = await rollBack('planted/verify', ['--move-all'])
     expect(rolledBack).toEqual({ exitCode: 0, text: expect.not.stringContaining('inv3nt3d') })
     expect(await latestOf('Cart')).toMatchObject({ deployment_id: previous.id })
   })

@@ -67,6 +67,13 @@ describe('after all nodes have started', () => {
     expect(findLost(restored().set(facts.deployments, []))).toHaveLength(1)
     expect(findLost(restored().lose(facts.deployments))).toEqual([])
   })
+
+  it('a lost deployment has no secret that an earlier release has recorded', () => {
+    const address = 'http://cart:9080/inv3nt3dT0k3nF0rT3sts0nly/'
+    const earlier = good().set(facts.deployments, [deployment({ address })])
+    const compared = compare(earlier, restored().set(facts.deployments, []))
+    expect(compared?.setbacks?.[0]?.deployments[0]?.address).toMatch(/^http:\/\/cart:9080\/\*{3}\w{8}\/$/)
+  })
 })
 
 describe('a lower version that was recorded without processes', () => {

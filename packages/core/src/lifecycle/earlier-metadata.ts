@@ -5,6 +5,7 @@ import { compareFeatures, updateFeatureSighting } from '../metadata/feature-sigh
 import { cachedKeys } from '../metadata/places.ts'
 import { witnessesOf } from '../metadata/witnesses.ts'
 import type { Instant } from '../model/index.ts'
+import { maskTexts } from '../secrets/mask-text.ts'
 import { valueOf, valuesOf, type Snapshot } from '../snapshot/snapshot.ts'
 
 /**
@@ -55,13 +56,15 @@ const keepDeployments = (
     address,
     services,
   }))
-  if (read === undefined) return before?.deployments
+  // Histories before 0.2.0 have the secrets in the path of an address.
+  if (read === undefined) return maskTexts(before?.deployments)
   if (before?.deployments === undefined) return read
   const isUnread = 'schema_registry' in before.versions && !('schema_registry' in stored)
   const hasFallen = Object.entries(stored).some(([key, version]) => version < (before.versions[key] ?? 0))
   if (!isUnread && !hasFallen) return read
   const ids = new Set(read.map(({ id }) => id))
-  return [...read, ...before.deployments.filter(({ id }) => !ids.has(id)).slice(0, maxAbsentDeployments)]
+  const absent = before.deployments.filter(({ id }) => !ids.has(id)).slice(0, maxAbsentDeployments)
+  return [...read, ...maskTexts(absent)]
 }
 
 /** A key keeps its witnesses until a run sees it again with its highest version. Processes that have started since may never have had it. */

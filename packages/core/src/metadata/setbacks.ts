@@ -12,6 +12,7 @@ import type {
   Witnesses,
 } from '../facts/earlier-run-facts.ts'
 import { facts } from '../facts/facts.ts'
+import { maskTexts } from '../secrets/mask-text.ts'
 import { dropExpired, passOnLoss } from './reported-losses.ts'
 import { parseEpochKey } from '../model/index.ts'
 import { type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
@@ -76,7 +77,8 @@ export const withSetbacks = (
       changes: changesOfEdit(edit, now, nameOf).slice(0, maxChanges),
     })),
     deployments: [],
-    earlierDeployments: metadata.deployments ?? valueOf(earlier, facts.deployments),
+    // Histories before 0.2.0 have the secrets in the path of an address.
+    earlierDeployments: maskTexts(metadata.deployments ?? valueOf(earlier, facts.deployments)),
   }
   const endedEdits = new Set(ended.map(({ edit }) => edit))
   return {
