@@ -7,7 +7,7 @@ import { join } from 'node:path'
  */
 const folderOrder = {
   'packages/cli':
-    'api processes flags saved settings output compat help connect plugins advice running reports history check commands *',
+    'api processes flags saved settings output stored help connect plugins advice running reports history check commands *',
   'packages/cluster':
     '* errors http transport metrics probes collect assemble metadata admin collectors deployments replay newer-server.ts open-cluster.ts',
   'packages/config':

@@ -1,7 +1,6 @@
 import { isolating } from '../../vitest.base.ts'
 
 export default isolating(
-  'test/compat.test.ts',
   'test/snapshots.fuzz.test.ts',
   'test/standard-streams.test.ts',
   'test/wiring/lost-output.test.ts',

@@ -3,8 +3,8 @@ import { gunzipSync } from 'node:zlib'
 import { resolveSettings, type SettingFlags } from '@restate-preflight/config'
 import type { Config } from '@restate-preflight/core'
 import { describe, expect, it, vi } from 'vitest'
-import { addedAfter } from '../src/compat/added-checks.ts'
-import { expectedIn, parseAnyReport } from '../src/compat/files.ts'
+import { addedAfter } from '../src/stored/added-checks.ts'
+import { expectedIn, parseAnyReport } from '../src/stored/files.ts'
 import { prepare, prepareForRestart, wantedOf } from '../src/plugins/prepare.ts'
 import { withNodes, withTargetFor } from '../src/connect/with-nodes.ts'
 
@@ -136,7 +136,7 @@ describe('a gate with the report of an earlier release', () => {
       .flat()
     const today = (await prepared({})).plugins.flatMap((plugin) => plugin.checks.map((check) => check.id))
     const listed = Object.values(addedAfter).slice(Object.keys(addedAfter).indexOf(release)).flat()
-    expect(listed.toSorted(), 'List a new check in src/compat/added-checks.ts').toEqual(
+    expect(listed.toSorted(), 'List a new check in src/stored/added-checks.ts').toEqual(
       today.filter((one) => !checks.includes(one)).toSorted(),
     )
   })

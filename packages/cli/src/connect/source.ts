@@ -14,8 +14,8 @@ import {
   type SnapshotSource,
 } from '@restate-preflight/engine'
 import type { Settings } from '@restate-preflight/config'
-import { parseAnyReport } from '../compat/files.ts'
-import { withFormerServices } from '../compat/former-services.ts'
+import { parseAnyReport } from '../stored/files.ts'
+import { withFormerServices } from '../stored/former-services.ts'
 import type { Progress } from '../output/progress.ts'
 import { suspect } from '../saved/suspects.ts'
 import { withOnlyErrorCodes } from './only-error-codes.ts'

@@ -10,7 +10,7 @@ import {
 import { PreflightError } from '@restate-preflight/core'
 import { secondOf, snapshotFormat, type Recording } from '@restate-preflight/core/host'
 import type { Settings } from '@restate-preflight/config'
-import { parseAnyReport } from '../../compat/files.ts'
+import { parseAnyReport } from '../../stored/files.ts'
 import type { Judging } from '../../check/judging.ts'
 import type { Progress } from '../../output/progress.ts'
 import { openSource, readSourceText, recordingIn, withSettings } from '../../connect/source.ts'

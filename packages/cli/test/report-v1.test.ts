@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
-import { parseAnyReport } from '../src/compat/files.ts'
+import { parseAnyReport } from '../src/stored/files.ts'
 
 const release = (name: string): Buffer =>
   readFileSync(new URL(`../../../e2e/fixtures/releases/5edecae/${name}`, import.meta.url))
