@@ -3,7 +3,7 @@ import { copyFile, readFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { keepEvidence } from '@restate-preflight/local-cluster'
-import { execa } from 'execa'
+import { runCli } from '@restate-preflight/local-cluster/harness'
 import { inject } from 'vitest'
 import { expectDescribed } from './schemas.ts'
 
@@ -129,20 +129,18 @@ export const preflight = async (
     readonly onStderr?: (piece: string) => void
   } = {},
 ): Promise<Outcome> => {
-  const installation = inject('installation')
-  const [command, ...before] = [...(options.within ?? []), options.program ?? binary()]
-  const running = execa(command ?? binary(), [...before, ...args], {
-    cwd: options.cwd ?? installation,
-    reject: false,
+  const { exitCode, stdout, stderr } = await runCli(args, {
+    program: [...(options.within ?? []), options.program ?? binary()],
+    cwd: options.cwd ?? inject('installation'),
+    stdin: 'pipe',
     ...(options.input !== undefined && { input: options.input }),
     // Only ends a hang. A busy machine may need long.
     timeout: options.timeoutMs ?? 180_000,
     // Task runners set FORCE_COLOR, and Node warns on stderr where both are.
     env: { FORCE_COLOR: undefined, NO_COLOR: '1', ...options.env },
-    ...(options.signal === undefined ? {} : { cancelSignal: options.signal, gracefulCancel: false }),
+    ...(options.signal !== undefined && { cancelSignal: options.signal }),
+    onStderr: options.onStderr,
   })
-  running.stderr.on('data', (piece: Buffer) => options.onStderr?.(piece.toString()))
-  const { exitCode, stdout, stderr } = await running
   await expectDescribed(args, stdout)
   return { exitCode, stdout, stderr }
 }

@@ -20,21 +20,37 @@ interface CliOptions {
   readonly timeout?: number
   readonly cancelSignal?: AbortSignal
   readonly cwd?: string
-  readonly env?: Readonly<Record<string, string>>
+  readonly env?: Readonly<Record<string, string | undefined>>
   readonly nodeFlags?: readonly string[]
+  /** What starts the command, instead of Node.js with `cliPath`. */
+  readonly program?: readonly string[]
+  readonly input?: string
+  /** By default, the command has no input. A pipe stays open, as in a pipeline. */
+  readonly stdin?: 'pipe'
+  /** Called with each piece of stderr, as it is written. */
+  readonly onStderr?: ((piece: string) => void) | undefined
 }
 
 /** Runs the command to its end, whatever its exit code. */
 export const runCli = (
   args: readonly string[],
-  { nodeFlags = [], ...options }: CliOptions = {},
-): Promise<CliResult> =>
-  execa(process.execPath, [...nodeFlags, cliPath, ...args], {
+  {
+    nodeFlags = [],
+    program = [process.execPath, ...nodeFlags, cliPath],
+    onStderr,
+    ...options
+  }: CliOptions = {},
+): Promise<CliResult> => {
+  const [file = '', ...before] = program
+  const running = execa(file, [...before, ...args], {
     reject: false,
     stdin: 'ignore',
     timeout: 20 * 60_000,
     ...options,
   })
+  running.stderr.on('data', (piece: Buffer) => onStderr?.(piece.toString()))
+  return running
+}
 
 const printUsage = `data:text/javascript,process.on('exit', () => console.error(JSON.stringify(process.resourceUsage())))`
 
