@@ -142,7 +142,7 @@ describe('an Admin API that requires a token', () => {
     }
 
     const texts = await shown('texts.json', '--admin-url', url)
-    expect(texts).toContain("card 4242 was refused by 'https://***@bank/pay'")
+    expect(texts).toContain("card 4242 was refused by 'https://***@bank/pay?key=***'")
     expect(texts).not.toContain('hunter2')
     for (const text of await Promise.all([
       shown('codes.json', '--admin-url', url, ...codes),
