@@ -345,8 +345,12 @@ it('does not complete an upgrade whose last node has crashed on the new version'
 
   const again = await runThere('plan upgrade --to 1.7.12 --wait 5s', '--run', script)
   expect(unwrap(again)).toMatch(
-    new RegExp(`Stopped: ${last} \\(N\\d\\) is unreachable .* 2 nodes done, 1 left`),
+    new RegExp(`Stopped: ${last} \\(N\\d\\) is unreachable: .* 2 nodes done, 1 left`),
   )
+  expect(again.stderr).toMatch(new RegExp(`Waiting up to .* because ${last} .* refused`))
+  const { findings } = JSON.parse((await run('check -o json')).stdout) as Report
+  const [start] = findings.find(({ check }) => check === 'health/node-alive')?.actions ?? []
+  expect(unwrap(again)).toContain(start?.text)
   expect(again.exitCode).toBe(1)
   await cluster.node(last).start()
   expect(unwrap(await runThere('plan upgrade --to 1.7.12', '--run', script))).toContain(

@@ -53,6 +53,11 @@ describe('the state file of a plan', () => {
     expect(openState(file, { ...plan, to: '1.8.1' }).begun).toBe('N2')
     expect(openState(file, plan)).toEqual({ ...plan, done: [] })
   })
+
+  it('keeps that node from the plan of another cluster', () => {
+    saveState(file, { ...plan, to: '1.8.1', done: [], begun: 'N2' })
+    expect(() => openState(file, { fingerprint: '43', to: '1.8.1' })).toThrow(/another cluster or plan/)
+  })
 })
 
 describe('a plan with a command', () => {
@@ -70,6 +75,7 @@ describe('a plan with a command', () => {
         [Symbol.asyncDispose]: async () => {},
       }),
       signal: new AbortController().signal,
+      streams: { stderr: { isTerminal: true } },
       progress: { done: () => {}, blocked: () => {} },
       runStep,
     } as unknown as CommandRun

@@ -59,9 +59,10 @@ export const whyNotBack = (
   { before, to }: { readonly before: number; readonly to: string | undefined },
 ): string | null => {
   const name = nodeName(node)
-  const state = lifecycleOf(snapshot).nodes.get(node.id)?.state
+  const own = lifecycleOf(snapshot).nodes.get(node.id)
   const version = registeredIn(snapshot, node.id)?.binaryVersion
-  if (state !== 'serving') return `${name} is ${state ?? 'missing'}`
+  if (own === undefined) return `${name} is missing`
+  if (own.state !== 'serving') return `${name} is ${own.state}: ${own.because}`
   if (generationOf(snapshot, node) <= before) return `${name} has not restarted`
   return to === undefined || version === to ? null : `${name} still runs ${version ?? 'another version'}`
 }

@@ -111,7 +111,7 @@ describe('a rolling restart', () => {
     const cluster = clusterOf({ returns: false })
     const { stoppedBy, done } = await roll(cluster)
     expect({ stoppedBy, done }).toEqual({
-      stoppedBy: 'n2 (N2) is unreachable (waited 60.0 s)',
+      stoppedBy: 'n2 (N2) is unreachable: connection refused (waited 60.0 s)',
       done: [],
     })
     expect(cluster.restarted).toEqual(['N2'])
@@ -125,7 +125,7 @@ describe('a rolling restart', () => {
     const onDone = ([id = '']: readonly string[]) => cluster.down.add(id)
     const { stoppedBy, done } = await roll(cluster, { downtimeMs, onDone })
     expect({ stoppedBy, done }).toEqual({
-      stoppedBy: `n${first} (N${first}) is unreachable (waited 60.0 s)`,
+      stoppedBy: `n${first} (N${first}) is unreachable: connection refused (waited 60.0 s)`,
       done: [`N${first}`],
     })
     expect(cluster.restarted).toEqual([`N${first}`])
@@ -135,7 +135,10 @@ describe('a rolling restart', () => {
     const cluster = clusterOf()
     const onDone = (done: readonly string[]) => done.length === 3 && cluster.down.add('N2')
     const { stoppedBy, done, left } = await roll(cluster, { onDone })
-    expect({ stoppedBy, left }).toEqual({ stoppedBy: 'n2 (N2) is unreachable (waited 60.0 s)', left: [] })
+    expect({ stoppedBy, left }).toEqual({
+      stoppedBy: 'n2 (N2) is unreachable: connection refused (waited 60.0 s)',
+      left: [],
+    })
 
     cluster.down.clear()
     await expect(roll(cluster, { done })).resolves.toMatchObject({ stoppedBy: null })

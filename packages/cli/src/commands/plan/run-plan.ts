@@ -20,6 +20,8 @@ import {
 import { printable } from '@restate-preflight/reporters/formats'
 import { type BanSearch, withBanHistory } from '../../history/ban-history.ts'
 import type { CommandRun } from '../../running/command-run.ts'
+import { showWaiting } from '../../running/show-waiting.ts'
+import { findNodeFault } from './find-node-fault.ts'
 import { openState, removeState, saveState } from './state-file.ts'
 
 export interface RunPlanInput extends BanSearch {
@@ -69,6 +71,7 @@ export const runPlan = async (
   if (to !== undefined) for (const note of plan.notes) process.stderr.write(`… ${printable(note)}\n`)
   // Before the first restart, because without this file, the next run would restart the same nodes again.
   saveState(stateFile, state)
+  const showWait = showWaiting(run)
   let spared: PlannedNode | undefined
   const rolled = await rollThrough({
     source,
@@ -93,7 +96,7 @@ export const runPlan = async (
     },
     onEvent: (event) => {
       progress.done()
-      if (event.kind === 'waiting') progress.blocked(event.because, event.leftMs)
+      if (event.kind === 'waiting') showWait(event.because, event.leftMs)
       else process.stderr.write(`${printable(textOf(event))}\n`)
     },
   })
@@ -103,15 +106,18 @@ export const runPlan = async (
   const whereDone = rolled.done.length === 0 ? '' : ` ${stateFile} contains the nodes that are done.`
   // Waiting does not help the only node of a cluster.
   const canContinue = rolled.stoppedBy !== null && rolled.asked?.rule !== 'only-node'
+  // An answer of `can-i` has its own steps.
+  const isUnexplained = rolled.stoppedBy !== null && rolled.asked === null && !signal.aborted
+  const fault = isUnexplained ? await findNodeFault({ source, checks, tool, signal }) : undefined
   const report = {
     ...plan,
     nodes: rolled.left,
     done: rolled.done,
     stoppedBy:
       spared === undefined ? rolled.stoppedBy : `it was interrupted before ${nodeName(spared)} restarted`,
-    notes: [],
+    notes: fault === undefined ? [] : [`${fault.summary} (${fault.check}). ${fault.details}`],
     nextSteps: [
-      ...(rolled.asked?.nextSteps ?? []),
+      ...(rolled.asked?.nextSteps ?? fault?.actions ?? []),
       ...(canContinue ? [{ text: `Run the same command again to continue.${whereDone}` }] : []),
     ],
     exitCode:

@@ -28,8 +28,9 @@ export const openState = (file: string, plan: Pick<PlanState, 'fingerprint' | 't
   refuseUnknownVersion(file, state?.version, version)
   if (Array.isArray(state?.done) && state.fingerprint === plan.fingerprint && state.to === plan.to)
     return state
-  // A plan that has failed at its first node must not block another one.
-  if (state?.begun !== undefined && state.done?.length === 0) return { ...plan, done: [] }
+  // A plan that has failed at its first node must not block another plan for the same cluster.
+  if (state?.begun !== undefined && state.done?.length === 0 && state.fingerprint === plan.fingerprint)
+    return { ...plan, done: [] }
   throw new PreflightError(
     'RP1007',
     `${file} belongs to another cluster or plan. Delete it, or use another file with --state.`,

@@ -1,13 +1,13 @@
 import { parseDeploymentAddress, readBothManifests } from '@restate-preflight/cluster/deployments'
 import type { Settings } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
-import { elapsed } from '@restate-preflight/core/host'
 import { verify, type VerifyInput, type VerifyReport } from '@restate-preflight/deployments'
 import { systemClock } from '@restate-preflight/engine'
 import { printable } from '@restate-preflight/reporters/formats'
 import { adminOptionsOf } from '../../connect/admin-options.ts'
 import { gatewayOf } from '../../connect/gateway.ts'
 import type { CommandRun } from '../../running/command-run.ts'
+import { showWaiting } from '../../running/show-waiting.ts'
 import { type Operands, resolveOperands, smokeTestOf } from './smoke-command.ts'
 
 /**
@@ -59,21 +59,15 @@ const isWord = (name: string): boolean => /^[\w.-]+$/.test(name)
 const deploymentIn = (name: string | undefined): string | null =>
   name === undefined || isWord(name) ? (name ?? null) : parseDeploymentAddress(name).shown
 
-const logEveryMs = 10_000
-
-/** In a log, which has no status line, it prints a line now and then, if the reason has changed. */
-const progressOf = ({ streams, progress }: CommandRun): VerifyInput['onProgress'] => {
-  let [nextMs, last, hasHinted] = [0, '', false]
+const progressOf = (run: CommandRun): VerifyInput['onProgress'] => {
+  const show = showWaiting(run)
+  let hasHinted = false
   return ({ because, leftMs, hint }) => {
     if (hint !== undefined && !hasHinted) {
       hasHinted = true
-      progress.done()
+      run.progress.done()
       process.stderr.write(`${hint}\n`)
     }
-    if (streams.stderr.isTerminal) return progress.blocked(because, leftMs)
-    if (performance.now() < nextMs || because === last) return
-    last = because
-    nextMs = performance.now() + logEveryMs
-    process.stderr.write(`Waiting up to ${elapsed(leftMs)}, because ${printable(because)}.\n`)
+    show(because, leftMs)
   }
 }
