@@ -45,7 +45,7 @@ describe('a recorded audit', () => {
       const { report, recording } = await result(at(`2026-01-05T1${index}:00:00.000Z`, snapshot))
       await using recorder = openRecorder(settings, stderr)
       const run = { ...report.run, id: `run-${index}`, profile }
-      reports.push(await recorder.record({ report: { ...report, run }, recording }))
+      reports.push(await recorder.record({ report: { ...report, run }, recording }, []))
     }
     return reports
   }
@@ -77,7 +77,7 @@ describe('a recorder', () => {
     expect(await comparedWith(file, null, next)).toBeUndefined()
     {
       await using recorder = openRecorder({ history: file, cluster: null, diskCapacityBytes: null }, stderr)
-      await recorder.record(await result(at('2026-01-05T12:00:00.000Z')))
+      await recorder.record(await result(at('2026-01-05T12:00:00.000Z')), [])
     }
     expect(await comparedWith(file, null, next)).toBe('2026-01-05T12:00:00.000Z')
     const other = clusterBuilder()
@@ -108,10 +108,13 @@ describe('a recorder', () => {
     for (const recording of runs) {
       await using recorder = openRecorder(settings, stderr)
       const { report } = await result(recording)
-      await recorder.record({
-        report: { ...report, run: { ...report.run, id: recording.takenAt } },
-        recording,
-      })
+      await recorder.record(
+        {
+          report: { ...report, run: { ...report.run, id: recording.takenAt } },
+          recording,
+        },
+        [],
+      )
     }
     await using recorder = openRecorder(settings, stderr)
     const { collect } = recorder.comparing(recordedSource(at('2026-01-05T14:00:00.000Z', withVersion(7))))
@@ -137,7 +140,10 @@ describe('a recorder', () => {
       const { report, recording } = await result(
         await collect({ needs: new Set(), signal: new AbortController().signal }),
       )
-      await recorder.record({ report: { ...report, run: { ...report.run, id: `run-${run}` } }, recording })
+      await recorder.record(
+        { report: { ...report, run: { ...report.run, id: `run-${run}` } }, recording },
+        [],
+      )
       warnings.push(report.cluster.impact.warning)
     }
     const warning = 'Do not restart any node (consistency/metadata-not-edited).'
@@ -154,7 +160,7 @@ describe('a recorder', () => {
       { history: folder.path, cluster: null, diskCapacityBytes: null },
       stderr,
     )
-    expect(await recorder.record(run)).toEqual(run.report)
+    expect(await recorder.record(run, [])).toEqual(run.report)
     expect(written.mock.calls.flat()).toEqual([
       expect.stringMatching(/^The run was not recorded:\n✗ RP1221 history not accessible\n/u),
     ])

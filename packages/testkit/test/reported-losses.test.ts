@@ -7,6 +7,10 @@ type Results = Parameters<typeof markReportedLosses>[1]
 
 const editCheck = 'consistency/metadata-not-edited'
 const fallCheck = 'consistency/versions-never-fall'
+const checks = [
+  { id: editCheck, reportsLosses: { 'went-back': 'edits', 'unknown-change': 'edits' } },
+  { id: fallCheck, reportsLosses: { 'went-back': 'versions' } },
+] as const
 
 const finding = (check: string, message: string, confirmation: Finding['confirmation'] = 'confirmed') => ({
   findings: [{ check, message, confirmation }],
@@ -37,7 +41,7 @@ it.each<[string, readonly object[], Partial<Results>, boolean]>([
   const snapshot = clusterBuilder()
     .set(facts.earlierSnapshot, { ...earlier, setbacks } as NonNullable<typeof earlier>)
     .build()
-  const marked = markReportedLosses(snapshot, { findings: [], checks: [], ...results })
+  const marked = markReportedLosses(snapshot, { findings: [], checks: [], ...results }, checks)
   expect(valueOf(marked, facts.earlierSnapshot)?.reported).toEqual({
     setbacks: isReported,
     replaced: false,

@@ -76,11 +76,12 @@ export const checkCluster = async (input: CheckClusterInput): Promise<RunResult>
     onPause: input.onPause,
   })
   progress?.done()
-  const recording = markReportedLosses(result.recording, result.report)
+  const checks = prepared.plugins.flatMap((plugin) => plugin.checks)
+  const recording = markReportedLosses(result.recording, result.report, checks)
   const described = describeCustomChecks(result.report, prepared.plugins, settings)
   if (recorder === undefined || !shouldRecord()) return { report: described, recording }
 
-  const report = await recorder.record({ report: described, recording })
+  const report = await recorder.record({ report: described, recording }, checks)
   const error = recorder.error()
   if (error === null || report.history !== undefined) return { report, recording }
   const unrecorded = { ...report, history: { failed: 'record', error, notChecked: [] } } as const

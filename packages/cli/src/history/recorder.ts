@@ -1,5 +1,5 @@
 import type { Settings } from '@restate-preflight/config'
-import { type ErrorRecord, facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { type Check, type ErrorRecord, facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import {
   withEarlierSnapshot,
   identifyingAddress,
@@ -29,7 +29,7 @@ export interface Recorder extends AsyncDisposable {
   /** The recorded cluster that a snapshot belongs to; undefined if there is none, or the history cannot be read. */
   recordedOf(snapshot: Snapshot): Promise<RecordedCluster | undefined>
   /** Records a run, and returns its report with the history of its findings. */
-  record(result: RunResult): Promise<Report>
+  record(result: RunResult, checks: readonly Check[]): Promise<Report>
   /** The error that has ended the use of the history, or else the damage of its last snapshot; null if there is neither. */
   error(): ErrorRecord | null
 }
@@ -57,8 +57,8 @@ export const openRecorder = (
   const recorder = recorderIn(history, settings, { readHistory, onFailure })
   return {
     ...recorder,
-    record: async (result) => {
-      const report = await recorder.record(result)
+    record: async (result, checks) => {
+      const report = await recorder.record(result, checks)
       if (!isAudit(report, settings) || recorder.error() !== null) return report
       try {
         const cluster = await clusterOf(history, settings.cluster, result.recording)
@@ -132,7 +132,7 @@ export const recorderIn = (
       },
     }),
     recordedOf: (snapshot) => attempt(() => clusterOf(history, settings.cluster, snapshot)),
-    record: async (result) => {
+    record: async (result, checks) => {
       const report = await attempt(async () => {
         const cluster = await clusterOf(history, settings.cluster, result.recording)
         const earlier = cluster === undefined ? null : await earlierOf(cluster, result.recording)
@@ -141,7 +141,11 @@ export const recorderIn = (
         return history.record({
           ...result,
           watched,
-          recording: markReportedLosses(withEarlierSnapshot(result.recording, earlier), result.report),
+          recording: markReportedLosses(
+            withEarlierSnapshot(result.recording, earlier),
+            result.report,
+            checks,
+          ),
         })
       })
       if (failure !== undefined) onFailure(failure)

@@ -43,12 +43,12 @@ export const prepare = async (
     all = false,
     forStep = all,
     read = [],
-    affordable = [],
+    forServe = false,
   }: {
     readonly all?: boolean
     readonly forStep?: boolean
     readonly read?: readonly FactDefinition<unknown>[]
-    readonly affordable?: readonly string[]
+    readonly forServe?: boolean
   } = {},
 ): Promise<Prepared> => {
   const { skip, costly, counted } = settings
@@ -64,6 +64,7 @@ export const prepare = async (
   const { select, advisory } =
     enforcesCustomChecks(loaded.config) && !forStep ? enforcing({ ...settings, checks }, plugins) : settings
   const enforced = enforcesCustomChecks(loaded.config) ? customChecksIn(plugins) : []
+  const watched = forServe ? plugins.flatMap((plugin) => plugin.checks.filter((one) => one.runsInServe)) : []
   try {
     const plan = planChecks(plugins, {
       select,
@@ -72,7 +73,10 @@ export const prepare = async (
       counted,
       settings: checks,
       costly: costly || all,
-      affordable: [...affordable, ...enforced.map(({ id }) => id), ...findDemandedChecks(settings, plugins)],
+      affordable: [
+        ...[...watched, ...enforced].map(({ id }) => id),
+        ...findDemandedChecks(settings, plugins),
+      ],
       onRequest: all,
       forStep,
       read,

@@ -241,7 +241,29 @@ export interface CheckSettings<FactName extends string = string> {
   readonly explains?: readonly ErrorCode[]
   /** The kinds of outage that each high or critical finding explains, as if it listed them in `causes`. Its waiver then also accepts them. */
   readonly explainsOutages?: readonly Outage['because'][]
+  /** What a report looks for about the nodes of a finding, in this order. It adds the first three clues to the details and the steps. */
+  readonly clues?: readonly ClueKind[]
+  /**
+   * The messages that report a loss of `facts.earlierSnapshot`, by ID. The history keeps a loss for a day after the first run that has
+   * reported it.
+   */
+  readonly reportsLosses?: { readonly [message: string]: LossKind }
+  /** Whether `serve` runs it at each interval, although it needs costly facts. Default false. */
+  readonly runsInServe?: boolean
 }
+
+/** Something unusual about a node, or about the path to the services, that may explain a finding. */
+export type ClueKind =
+  | 'emptied-node'
+  | 'left-in-old-store'
+  | 'shared-address'
+  | 'unregistered-change'
+  | 'failed-downloads'
+  | 'weak-nodes'
+  | 'proxy-to-services'
+
+/** What nothing repairs: lower versions, edits that all nodes have started with, a replaced cluster, or lost services. */
+export type LossKind = 'versions' | 'edits' | 'cluster' | 'services'
 
 /** A check with all its defaults. */
 export interface Check extends Required<Omit<CheckSettings, 'lag'>>, Pick<CheckSettings, 'lag'> {
@@ -273,6 +295,9 @@ const defaults = {
   isOneProblem: false,
   explains: [],
   explainsOutages: [],
+  clues: [],
+  reportsLosses: {},
+  runsInServe: false,
 } as const satisfies Partial<Check>
 
 const properties: readonly string[] = ['id', 'should', 'facts', 'run', ...Object.keys(defaults), 'lag']

@@ -4,6 +4,7 @@
  * @packageDocumentation
  */
 
+import type { Check, LossKind } from '../checks/check.ts'
 import type { Finding } from '../checks/finding.ts'
 import type { EarlierSnapshot } from '../facts/earlier-run-facts.ts'
 import { facts } from '../facts/facts.ts'
@@ -20,30 +21,29 @@ interface Results {
 /** Notes in the snapshot of a run which losses the run has reported. Waived and advisory findings are reported too. */
 export const markReportedLosses = <Run extends Snapshot>(
   snapshot: Run,
-  { findings, checks }: Results,
+  results: Results,
+  checks: readonly Pick<Check, 'id' | 'reportsLosses'>[],
 ): Run => {
   const earlier = valueOf(snapshot, facts.earlierSnapshot)
   if (earlier === undefined) return snapshot
-  const lasting = findings.filter(({ confirmation }) => confirmation !== 'transient')
-  const hasFinding = (id: string, ...messages: readonly string[]): boolean =>
-    lasting.some(({ check, message }) => check === id && messages.includes(message))
+  const lossesByCheck = new Map(checks.map(({ id, reportsLosses }) => [id, reportsLosses]))
+  const kinds = new Set<LossKind | undefined>()
+  for (const { check, message, confirmation } of results.findings)
+    if (confirmation !== 'transient') kinds.add(lossesByCheck.get(check)?.[message])
   // An edit that the configuration accepts never gets a finding.
   const areAccepted =
     earlier.setbacks?.every(({ fallen }) => fallen.length === 0) === true &&
-    checks.some(({ id, outcome }) => id === editCheck && outcome === 'pass')
+    results.checks.some(
+      ({ id, outcome }) => outcome === 'pass' && Object.values(lossesByCheck.get(id) ?? {}).includes('edits'),
+    )
   const reported = {
-    setbacks:
-      hasFinding('consistency/versions-never-fall', 'went-back') ||
-      hasFinding(editCheck, 'went-back', 'unknown-change') ||
-      areAccepted,
-    replaced: hasFinding('consistency/lifecycle-goes-forward', 'other-cluster'),
-    services: hasFinding('services/services-kept', 'gone', 'removed'),
+    setbacks: kinds.has('versions') || kinds.has('edits') || areAccepted,
+    replaced: kinds.has('cluster'),
+    services: kinds.has('services'),
   }
   const marked = ofCluster(facts.earlierSnapshot, collectedAt({ ...earlier, reported }, earlier.takenAt))
   return withFacts(snapshot, marked)
 }
-
-const editCheck = 'consistency/metadata-not-edited'
 
 interface Loss {
   readonly reportedAt?: Instant | undefined

@@ -114,8 +114,10 @@ export const draftReport = (input: ReportInput): ReportDraft => {
   const pods = podsIn(snapshot)
   const waivers = holdingIn(input.waivers?.waivers ?? [], snapshot)
   const { search = { guards: guardsAmong(judged), notRun: [], historyError: null } } = input
+  const clues = new Map(judged.map(({ check }) => [check.id, check.clues]))
   const { graded, restarts } = findingsOf(judged, snapshot, waivers, {
-    explain: (found) => withClues(found, { snapshot, reads, lifecycle }),
+    explain: (found) =>
+      withClues(found, clues.get(found.finding.check) ?? [], { snapshot, reads, lifecycle }),
     search,
   })
   const { ban } = restarts

@@ -48,9 +48,7 @@ export const setupOf = async (input: SetupInput): Promise<Setup> => {
     names.length === 0
   let plugins: Prepared['plugins'] = []
   const preparedFor = sharePlans(loaded, async (own): Promise<Prepared> => {
-    // The member reads include the metrics, but the other checks of metrics would change the result of /health.
-    const affordable = ['health/snapshots-recent']
-    const prepared = await prepare(loaded, own, { read: [facts.memberReads], affordable })
+    const prepared = await prepare(loaded, own, { read: [facts.memberReads], forServe: true })
     // Later errors in this file only affect single checks.
     await waiversOf(loaded, own, prepared.plugins)
     plugins = prepared.plugins

@@ -1,4 +1,4 @@
-import { facts, nodeKey, nodeNames, valueOf } from '@restate-preflight/core'
+import { type Check, facts, nodeKey, nodeNames, valueOf } from '@restate-preflight/core'
 import { draftOf, toAction } from '@restate-preflight/core/host'
 import type { UnfinishedFinding } from '../finish-steps.ts'
 import type { Clue, ClueSearch } from './clue.ts'
@@ -9,17 +9,17 @@ import { weakNodes } from './weak-nodes.ts'
 /** Adds what is unusual about the nodes of a finding, or about the path that fails. It never changes whether a finding counts. */
 export const withClues = (
   { finding, steps }: UnfinishedFinding,
+  kinds: Check['clues'],
   seen: Pick<ClueSearch, 'snapshot' | 'reads' | 'lifecycle'>,
 ): UnfinishedFinding => {
   const { snapshot } = seen
-  const searches = searchesByCheck.get(finding.check)
-  if (searches === undefined) return { finding, steps }
+  if (kinds.length === 0) return { finding, steps }
   const registered = valueOf(snapshot, facts.nodesConfiguration)?.nodes ?? []
   const targets = new Set(finding.targets.flatMap(({ kind, id }) => (kind === 'node' ? id : [])))
   const nodes = registered.filter(({ id }) => targets.has(nodeKey(id)))
   const nameOf = nodeNames(snapshot.nodes)
-  const clues = searches
-    .flatMap((search) => search({ ...seen, finding, registered, nodes, nameOf }))
+  const clues = kinds
+    .flatMap((kind) => searches[kind]({ ...seen, finding, registered, nodes, nameOf }))
     .slice(0, maxClues)
   const first = clues
     .flatMap((clue) => clue.steps ?? [])
@@ -36,14 +36,12 @@ export const withClues = (
 
 const maxClues = 3
 
-const searchesByCheck = new Map<string, readonly ((search: ClueSearch) => readonly Clue[])[]>([
-  ['health/node-alive', [emptiedNodes, leftInOldStore, sharedAddresses, unregisteredChanges]],
-  ['health/advertised-address-reachable', [sharedAddresses, unregisteredChanges]],
-  ['health/log-storage-intact', [unregisteredChanges]],
-  ['health/roles-ready', [unregisteredChanges]],
-  ['consistency/generation-current', [unregisteredChanges]],
-  ['consistency/replicas-run', [failedDownloads]],
-  ['health/partitions-not-blocked', [failedDownloads]],
-  ['services/calls-succeed', [weakNodes]],
-  ['services/deployments-answer', [proxyToServices]],
-])
+const searches: Readonly<Record<Check['clues'][number], (search: ClueSearch) => readonly Clue[]>> = {
+  'emptied-node': emptiedNodes,
+  'left-in-old-store': leftInOldStore,
+  'shared-address': sharedAddresses,
+  'unregistered-change': unregisteredChanges,
+  'failed-downloads': failedDownloads,
+  'weak-nodes': weakNodes,
+  'proxy-to-services': proxyToServices,
+}

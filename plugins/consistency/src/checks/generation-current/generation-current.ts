@@ -18,6 +18,7 @@ export const generationCurrent = defineCheck({
   },
   absence: { spared: ['idents', 'stored'] },
   settleMs: 6_000,
+  clues: ['unregistered-change'],
   messages: {
     superseded: {
       summary: 'An old process still runs as {node}',

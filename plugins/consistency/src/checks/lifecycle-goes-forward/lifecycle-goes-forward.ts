@@ -15,6 +15,7 @@ export const lifecycleGoesForward = defineCheck({
   phase: 'compared',
   facts: { earlier: facts.earlierSnapshot, register: facts.nodesConfiguration, stored: facts.stored },
   absence: { spared: ['register', 'stored'], handled: ['earlier'] },
+  reportsLosses: { 'other-cluster': 'cluster' },
   messages: {
     'cluster-went-back': {
       summary: 'The cluster went from {before} back to {after}',

@@ -39,6 +39,7 @@ export const metadataNotEdited = defineCheck({
   absence: { handled: ['earlier'], spared: ['tails'] },
   options: { accepted: [] as readonly string[] },
   settleMs: 0,
+  reportsLosses: { 'went-back': 'edits', 'unknown-change': 'edits' },
   messages: {
     edited: {
       keepNodesRunning: true,

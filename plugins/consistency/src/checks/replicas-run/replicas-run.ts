@@ -35,6 +35,7 @@ export const replicasRun = defineCheck({
   settleMs: 30_000,
   transitional: true,
   options: freshness,
+  clues: ['failed-downloads'],
   messages: {
     'replica-missing': {
       summary: '{partition|Partition|Partitions} {partition} {partition|does|do} not run on {nodes}',

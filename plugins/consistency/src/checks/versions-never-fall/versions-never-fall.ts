@@ -17,6 +17,7 @@ export const versionsNeverFall = defineCheck({
   phase: 'compared',
   facts: { earlier: facts.earlierSnapshot, stored: facts.stored, register: facts.nodesConfiguration },
   absence: { handled: ['earlier', 'stored'] },
+  reportsLosses: { 'went-back': 'versions' },
   messages: {
     'version-fell': {
       keepNodesRunning: true,

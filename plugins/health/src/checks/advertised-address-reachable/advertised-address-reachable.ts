@@ -29,6 +29,7 @@ export const advertisedAddressReachable = defineCheck({
   settleMs: 6_000,
   transitional: true,
   options: freshness,
+  clues: ['shared-address', 'unregistered-change'],
   messages: {
     'no-answer': {
       summary: '{node} {node|does|do} not answer at {node|its|their} advertised {node|address|addresses}',

@@ -10,6 +10,7 @@ export const logStorageIntact = defineCheck({
   per: 'node',
   facts: { configuration: facts.nodesConfiguration, logs: facts.logs },
   settleMs: 0,
+  clues: ['unregistered-change'],
   messages: {
     'data-loss': {
       summary: '{node} {node|has|have} lost {node|its|their} log data',

@@ -54,6 +54,7 @@ export const nodeAlive = defineCheck({
     'RP4011',
     'RP4012',
   ],
+  clues: ['emptied-node', 'left-in-old-store', 'shared-address', 'unregistered-change'],
   messages: {
     'no-answer': {
       summary: '{node} {node|does|do} not answer',

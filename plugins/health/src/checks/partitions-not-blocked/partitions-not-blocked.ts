@@ -18,6 +18,7 @@ export const partitionsNotBlocked = defineCheck({
   facts: { ident: facts.ident, metrics: facts.metrics, epoch: facts.epoch },
   absence: { reported: ['ident'] },
   required: false,
+  clues: ['failed-downloads'],
   messages: {
     blocked: {
       summary: '{node} cannot run {partitions|partition|partitions} {partitions}',

@@ -39,6 +39,7 @@ export const rolesReady = defineCheck({
   absence: { reported: ['ident'], spared: ['epochs', 'logs'] },
   settleMs: 30_000,
   transitional: true,
+  clues: ['unregistered-change'],
   messages: {
     'role-not-ready': {
       summary: 'The {role} {role|role is|roles are} not ready on {node}',

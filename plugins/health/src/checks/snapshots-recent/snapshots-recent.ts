@@ -23,6 +23,7 @@ export const snapshotsRecent = defineCheck({
   settleMs: 10_000,
   required: false,
   options: freshness,
+  runsInServe: true,
   messages: {
     overdue: {
       warnsEarly: true,

@@ -54,6 +54,7 @@ export const callsSucceed = defineCheck({
   facts: repairFacts,
   absence: { spared: ['outcomes', 'api'] },
   options,
+  clues: ['weak-nodes'],
   messages,
   run(context) {
     const outages = handlerOutagesOf(context)

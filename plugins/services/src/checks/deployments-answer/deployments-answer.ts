@@ -93,6 +93,7 @@ export const deploymentsAnswer = defineCheck({
       'how long Restate may fail to reach a deployment that other calls reach, in seconds',
     ),
   },
+  clues: ['proxy-to-services'],
   messages,
   run(context) {
     const { facts, options, report } = context

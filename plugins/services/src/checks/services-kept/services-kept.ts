@@ -17,6 +17,7 @@ export const servicesKept = defineCheck({
   absence: { handled: ['earlier'] },
   // An admin node that restarts lists no services for a moment.
   settleMs: 2_000,
+  reportsLosses: { gone: 'services', removed: 'services' },
   messages: {
     gone: {
       canExpire: true,
