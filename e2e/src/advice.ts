@@ -29,7 +29,7 @@ export const followAdvice = async (
     .map(({ command = '' }) => command.replaceAll(/<([A-Z]+)>/g, (all, name: string) => choices[name] ?? all))
     .filter(
       (command) =>
-        /^(RESTATE_\w+=("[^"]*"|\S*) )*restate(ctl)? |^restate-preflight .*(--ids|-o restatectl)| xargs /.test(
+        /^(RESTATE_\w+=("[^"]*"|\S*) )*restate(ctl)? |^sh -ec |^restate-preflight .*(--ids|-o restatectl)| xargs /.test(
           command,
         ) && !/<[A-Z]+>/.test(command),
     )

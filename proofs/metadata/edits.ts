@@ -212,7 +212,7 @@ export const edits: Readonly<Record<string, Edit>> = {
   },
 
   'older-epoch': { make: writeBack('pp_epoch_0'), cause: /lost the leader epoch/, isRepairable },
-  'deleted-epoch': { make: remove('pp_epoch_0'), cause: /pp_epoch_0/ },
+  'deleted-epoch': { make: remove('pp_epoch_0'), cause: /pp_epoch_0/, isRepairable },
   'epoch-without-context': { make: unset('pp_epoch_0', '/current/context'), cause: undecodable },
   'freeze-without-reason': {
     make: set('pp_epoch_0', '/leadership_policy', { freeze: {} }),

@@ -37,9 +37,11 @@ const programs = {
   'restate-preflight': '[ -z "$UNREAD" ] && echo memory',
   restatectl: `read -r version value < store
     case "$* $IN_POD" in *' -s n1 ' | *' yes') ;; *) exit 2 ;; esac
+    if [ "$1" = sql ]; then echo '[{"m":4}]'; exit; fi
+    case "$8" in '[{'*) value=$8 ;; esac
     [ "$5 $6" = "--version $version" ] || exit 1
     if [ "$2" = put ]; then read -r value || exit 1; fi
-    echo "$((version + 1)) $value" > store
+    printf '%s\\n' "$((version + 1)) $value" > store
     [ "$version" != "$OTHER_WRITER_AFTER" ] || echo "$((version + 2)) other" > store`,
   kubectl: `[ "$2" = -i ] || exec < /dev/null
     while [ "$1" != -- ]; do shift; done
@@ -74,6 +76,37 @@ describe.each([
   ])('%s', async (__, cached, store, env, result) => {
     expect(await paste(await judge(confirmed(cachedAhead(cached))), store, env)).toBe(result)
   })
+
+  it.for([
+    [
+      'lower',
+      5,
+      clusterBuilder().change(facts.epoch, (epoch) => epoch && { ...epoch, epoch: '1' }, '0'),
+      [
+        { path: '/epoch', value: 3 },
+        { path: '/leader_metadata/node_id', value: [1, 1] },
+      ],
+    ],
+    [
+      'deleted',
+      0,
+      clusterBuilder().set(facts.epoch, null, '0'),
+      [
+        {
+          path: '',
+          value: { epoch: 3, current: { version: 5, replica_set: [1, 2], replication: '{node: 2}' } },
+        },
+      ],
+    ],
+  ] as const)(
+    'repairs a %s epoch, with a version that replicas accept',
+    async ([, version, cluster, patch]) => {
+      const store = await paste(await judge(confirmed(cluster)), `${version} epoch`)
+      // 3 leaders and 4 replica sets can have written 11 versions.
+      expect(Number.parseInt(store)).toBeGreaterThan(11)
+      expect(JSON.parse(store.slice(store.indexOf(' ')))).toMatchObject(patch)
+    },
+  )
 
   it('raises the version of an epoch to the earlier one', async () => {
     const report = await judge(confirmed(stored('pp_epoch_0', 5), stored('pp_epoch_0', 8)))

@@ -1,6 +1,6 @@
 import type { ActionText } from '@restate-preflight/core'
-import { epochKey, formatReplication, type PartitionTable } from '@restate-preflight/core/model'
-import { keepRunning, patchStep } from './repairs.ts'
+import { formatReplication, type PartitionTable } from '@restate-preflight/core/model'
+import { keepRunning, nextMembership, patchEpoch } from './repairs.ts'
 import { epochOf, leadersAmong, newestOf, type SeenReplica } from './seen-replicas.ts'
 
 /** The replica that shows that a partition has had a leader, and so a stored epoch. Undefined if none does. */
@@ -27,19 +27,18 @@ export const stepsToRebuildEpoch = (
       keepRunning,
       'The running nodes do not show enough to write it back. Ask the Restate team for help.',
     ]
-  const seenMs = Date.parse(updatedAt)
+  const epoch = epochOf(witness)
   const value = {
-    epoch: epochOf(witness),
+    epoch,
     leader_metadata: {
       node_id: [lastObservedLeaderNode.id, lastObservedLeaderNode.generation],
       partition_id: partitionId,
     },
     current: {
-      // Nodes ignore a replica set whose version is lower than the lost one. The minutes since 1970 are higher, also after an earlier repair.
-      version: Math.floor(seenMs / 60_000),
+      version: nextMembership,
       replica_set: [...new Set(replicas.map(({ node }) => node.id))].toSorted((a, b) => a - b),
       replication: formatReplication(replication),
-      modified_at: seenMs,
+      modified_at: Date.parse(updatedAt),
       context: {},
     },
     next: null,
@@ -48,6 +47,8 @@ export const stepsToRebuildEpoch = (
   return [
     keepRunning,
     'The repair cannot bring back a pinned leader, a frozen election or a frozen placement. Afterwards, set these again, and check again.',
-    patchStep(text, epochKey(partitionId), storedVersion, [{ op: 'add', path: '', value }]),
+    patchEpoch(text, { partition: partitionId, epoch, version: storedVersion }, [
+      { op: 'add', path: '', value },
+    ]),
   ]
 }

@@ -4,9 +4,8 @@ import { expect, it } from 'vitest'
 import { segment, withChain } from '../test/chains.ts'
 import { findingsIn } from '../test/re-check.ts'
 import { runs } from '../test/runs.ts'
-import { epoch, nodes, shortened, table } from '../test/values.ts'
+import { nodes, shortened, table } from '../test/values.ts'
 import { generationCurrent } from './checks/generation-current/generation-current.ts'
-import { leaderMatchesEpoch } from './checks/leader-matches-epoch/leader-matches-epoch.ts'
 import { metadataNotEdited } from './checks/metadata-not-edited/metadata-not-edited.ts'
 import type { PatchOperation } from './repairs.ts'
 
@@ -98,15 +97,6 @@ it('restores the exact ranges, and keeps the replication', () => {
       ],
     },
   )
-})
-
-it('stores the epoch and the node of the running leader', () => {
-  const stored = { version: 9, epoch: 0, leader_metadata: { partition_id: 0, node_id: [2, 7] } }
-  expect(repaired(leaderMatchesEpoch, epoch(9, '0').build(), 'pp_epoch_0', stored)).toEqual({
-    version: 9,
-    epoch: 3,
-    leader_metadata: { partition_id: 0, node_id: [1, 1] },
-  })
 })
 
 it('restores a nodeset, and keeps a later segment', () => {

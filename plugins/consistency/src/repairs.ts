@@ -6,7 +6,7 @@
 
 import { type ActionText, type Command, type NodeEntry, preflight, restatectl } from '@restate-preflight/core'
 import { type cachedKeys, cachedVersion } from '@restate-preflight/core/helpers'
-import type { Ident } from '@restate-preflight/core/model'
+import { epochKey, type Ident } from '@restate-preflight/core/model'
 
 type CachedKey = (typeof cachedKeys)[number]
 
@@ -40,24 +40,56 @@ export const toExactJson = (value: unknown): string => {
   return `{${fields.map(([name, field]) => `${JSON.stringify(name)}:${toExactJson(field)}`).join()}}`
 }
 
-/** Names are escaped so that neither a message nor a shell takes a part of them for a placeholder or a quote. */
 export const patchStep = (
   text: string,
   key: string,
   version: number,
   patch: readonly PatchOperation[],
 ): ActionText => {
-  const json = toExactJson(patch).replaceAll(
-    /['<]|\{(?=[A-Za-z])/g,
-    (sign) => `\\u00${sign.charCodeAt(0).toString(16)}`,
-  )
-  const command = restatectl(...patchWords(key, String(version), json))
+  const command = restatectl(...patchWords(key, String(version), escapePatch(patch)))
   return write(`${text} The command applies the change immediately, even with --dry-run:`, key, command)
+}
+
+/** In a patch for `patchEpoch`: a version of the replica set that is higher than the one in the memory of the nodes. */
+export const nextMembership = '$((m + 1))'
+
+/** Room for the changes of policies, which no node has counted. */
+const spareVersions = 20
+
+/**
+ * Patches a `pp_epoch_N`, and raises its version above the lost one. Otherwise, replicas ignore the announcements of later leaders, and calls
+ * do not find them (`set_epoch_metadata` in `fsm.rs`). Each leader has added one version, and each new replica set up to two.
+ */
+export const patchEpoch = (
+  text: string,
+  {
+    partition,
+    epoch,
+    version,
+  }: { readonly partition: number; readonly epoch: bigint; readonly version: number },
+  patch: readonly PatchOperation[],
+): ActionText => {
+  const key = epochKey(partition)
+  const query = `select max(membership_version) as m from partition_replica_set where partition_id = ${partition}`
+  const json = escapePatch(patch)
+    .replace(`"${nextMembership}"`, () => nextMembership)
+    .replaceAll('"', '\\"')
+  const command = script(
+    `m=$(restatectl sql --json "${query}" "$@" | tr -dc 0-9)`,
+    'test -n "$m"',
+    `restatectl ${patchWords(key, String(version), `"${json}"`).join(' ')} "$@"`,
+    emptyPatches(key, version + 1, `$((2 * m + ${epoch + BigInt(spareVersions)}))`),
+  )
+  return write(
+    `${text} The command then raises the version of ${key}, so let it run to its end:`,
+    key,
+    command,
+  )
 }
 
 /** Gives a key a higher version, and changes nothing else. */
 export const raiseVersion = (key: string, from: number, to: number): ActionText =>
-  write(`Raise the version of ${key} to ${to}:`, key, script(emptyPatches(key, from, to)))
+  write(`Raise the version of ${key} to ${to}:`, key, script(emptyPatches(key, from, to - 1)))
 
 /** The version of a key in the memory of all nodes; null if they differ, or if one of them did not answer. */
 export const agreedVersion = (
@@ -81,7 +113,7 @@ export const writeBack = (key: CachedKey, cached: number, stored: number): Actio
   const put = ['metadata', 'put', '--key', key, '--version', String(stored), '-']
   const command =
     stored + 1 < cached
-      ? script(`restatectl ${put.join(' ')} "$@"`, emptyPatches(key, stored + 1, cached))
+      ? script(`restatectl ${put.join(' ')} "$@"`, emptyPatches(key, stored + 1, cached - 1))
       : restatectl(...put)
   return write(`Write ${key} back from the memory of the nodes:`, key, {
     ...command,
@@ -118,6 +150,10 @@ const write = (text: string, key: string, command: Command): ActionText => ({
   writes: key,
 })
 
+/** Names are escaped so that neither a message nor a shell takes a part of them for a placeholder or a quote. */
+const escapePatch = (patch: readonly PatchOperation[]): string =>
+  toExactJson(patch).replaceAll(/['<]|\{(?=[A-Za-z])/g, (sign) => `\\u00${sign.charCodeAt(0).toString(16)}`)
+
 const patchWords = (key: string, version: string, patch: string): readonly string[] => [
   'metadata',
   'patch',
@@ -129,9 +165,9 @@ const patchWords = (key: string, version: string, patch: string): readonly strin
   patch,
 ]
 
-/** restatectl cannot choose a version: each write adds 1. */
-const emptyPatches = (key: string, from: number, to: number): string =>
-  `for v in $(seq ${from} ${to - 1}); do restatectl ${patchWords(key, '$v', '"[]"').join(' ')} "$@"; done`
+/** restatectl cannot choose a version: each write adds 1. These replace the versions from `first` to `last`. */
+const emptyPatches = (key: string, first: number, last: number | string): string =>
+  `for v in $(seq ${first} ${last}); do restatectl ${patchWords(key, '$v', '"[]"').join(' ')} "$@"; done`
 
 /**
  * Stops at the first failure, which `xargs` would not. After a failed write, a higher version would hide the damage. Reports append the

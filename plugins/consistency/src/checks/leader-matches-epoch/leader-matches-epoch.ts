@@ -10,7 +10,7 @@ import {
 import { epochKey, formatNodeId } from '@restate-preflight/core/model'
 import { findEpochWitness, stepsToRebuildEpoch } from '../../lost-epoch.ts'
 import { keepOwnViews } from '../../registered.ts'
-import { keepRunning, patchStep } from '../../repairs.ts'
+import { keepRunning, patchEpoch } from '../../repairs.ts'
 import { epochOf, replicasOf } from '../../seen-replicas.ts'
 
 const noLeader = 'no admin node reports a leader: see health/partition-led'
@@ -96,10 +96,9 @@ export const leaderMatchesEpoch = defineCheck({
     }
     const targets = [target, { kind: 'node', id: nodeKey(leader.id) }] as const
     if (epoch > storedEpoch) {
-      const repair = patchStep(
+      const repair = patchEpoch(
         `Store the epoch of the running leader of partition ${target.id}.`,
-        data.key,
-        stored.version,
+        { partition: Number(target.id), epoch, version: stored.version },
         [
           { op: 'add', path: '/epoch', value: BigInt(data.epoch) },
           { op: 'add', path: '/leader_metadata/node_id', value: [leader.id, leader.generation] },
