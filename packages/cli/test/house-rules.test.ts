@@ -240,9 +240,9 @@ it('trusts custom checks again a minute after they have run without an unhandled
   const take = errors.survive()
   const doubtAfter = (ms: number) => {
     nowMs += ms
-    return errors.doubt()?.code
+    return errors.findRecent()?.code
   }
-  expect([errors.add(), errors.doubt()]).toEqual(['fatal', null])
+  expect([errors.add(), errors.findRecent()]).toEqual(['fatal', null])
   errors.suspectPlugins()
   expect([errors.add(), errors.add(), take(), take()]).toEqual(['new', 'repeated', 2, 0])
   expect([3_600_000, 59_000, 1_000].map(doubtAfter)).toEqual(['RP7010', 'RP7010', undefined])

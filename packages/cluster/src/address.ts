@@ -1,3 +1,4 @@
+import { isIPv6 } from 'node:net'
 import { PreflightError } from '@restate-preflight/core'
 import { withoutCredentials } from '@restate-preflight/core/host'
 
@@ -34,24 +35,13 @@ export const parseAddress = (text: string): Address => {
   const [first = '', ...others] = trimmed.split(/\s+/)
   if (others.length > 0 && /:\d+\/?$/.test(first))
     throw malformed(text, 'unexpected text after host and port', withoutCredentials(first))
-  const { scheme, rest } = splitScheme(text, trimmed)
-  const authority = rest.replace(/\/$/, '')
-  if (authority.includes('@')) {
-    const kept = authority.slice(authority.lastIndexOf('@') + 1)
-    throw malformed(text, 'user names are not supported', `${scheme}://${kept}`)
-  }
-  const extra = /[/?#]/.exec(authority)
-  if (extra !== null) {
-    const kept = authority.slice(0, extra.index)
-    throw malformed(
-      text,
-      `unexpected "${authority.slice(extra.index)}" after host and port`,
-      `${scheme}://${kept}`,
-    )
-  }
-  const { host, port } = splitPort(text, scheme, authority)
-  const name = host.toLowerCase()
-  return { scheme, host: name, port, url: `${scheme}://${name.includes(':') ? `[${name}]` : name}:${port}` }
+  const parts = splitAddress(trimmed)
+  const fault = findFault(parts)
+  if (fault !== null) throw malformed(text, ...fault)
+  const scheme = parts.scheme === 'https' ? 'https' : 'http'
+  const host = parts.host.toLowerCase()
+  const port = Number(parts.port ?? defaultPort)
+  return { scheme, host: removeBrackets(host), port, url: `${scheme}://${host}:${port}` }
 }
 
 const socketAt = (text: string, path: string): Address => {
@@ -87,65 +77,56 @@ export const parseAddressMap = (pairs: { readonly [advertised: string]: string }
     }),
   )
 
-const splitScheme = (text: string, trimmed: string): { scheme: 'http' | 'https'; rest: string } => {
-  const match = /^([a-z][a-z0-9+.-]*):\/\/(.*)$/is.exec(trimmed)
-  if (match === null) {
-    if (/^(dns|ipv4|ipv6):/i.test(trimmed) && !/^\w+:\d+$/.test(trimmed)) {
-      throw malformed(
-        text,
-        `"${trimmed.slice(0, trimmed.indexOf(':'))}" is not http or https`,
-        suggestionOf(''),
-      )
-    }
-    return { scheme: 'http', rest: trimmed }
-  }
-  const scheme = match[1]?.toLowerCase()
-  const rest = match[2] ?? ''
-  if (scheme === 'http' || scheme === 'https') return { scheme, rest }
-  throw malformed(text, `"${match[1]}" is not http or https`, suggestionOf(rest))
+interface Parts {
+  readonly scheme: string
+  readonly user: string | undefined
+  /** With the brackets of an IPv6 address. */
+  readonly host: string
+  readonly port: string | undefined
+  /** A path, a query or a fragment. */
+  readonly rest: string
 }
 
-const suggestionOf = (rest: string): string => {
-  const host = /^[a-z0-9._-]+(:\d{1,5})?/i.exec(rest)?.[0]
-  return host === undefined ? `http://HOST:${defaultPort}` : `http://${host}`
+/** `URL` does not fit: it drops the ports 80 and 443, and does not say what is wrong with a text. */
+const splitAddress = (text: string): Parts => {
+  // gRPC has the schemes dns, ipv4 and ipv6, without slashes.
+  const [prefix = '', scheme = 'http'] =
+    /^([a-z][a-z0-9+.-]*):\/\//i.exec(text) ?? /^(dns|ipv4|ipv6):(?!\d+$).*/is.exec(text) ?? []
+  const [, user, authority = '', rest = ''] =
+    /^(.*@)?([^/?#]*)(.*?)\/?$/s.exec(text.slice(prefix.length)) ?? []
+  const [, host = authority, port] = /^(\[.*\]|[^:]*):([^:]*)$/s.exec(authority) ?? []
+  return { scheme: scheme.toLowerCase(), user, host, port, rest }
 }
 
-const splitPort = (text: string, scheme: string, authority: string): { host: string; port: number } => {
-  const bracketed = /^\[([^\]]*)\](?::(.*))?$/.exec(authority)
-  if (bracketed !== null) {
-    const host = bracketed[1] ?? ''
-    if (!/^[0-9a-f:.]+$/i.test(host) || !host.includes(':')) {
-      throw malformed(text, `"${host}" is not an IPv6 address`, `${scheme}://[::1]:${defaultPort}`)
-    }
-    return { host, port: portOf(text, scheme, `[${host}]`, bracketed[2]) }
+/** What is wrong, and an address that may have been meant; null for a valid address. */
+const findFault = ({ scheme, user, host, port, rest }: Parts): readonly [string, string] | null => {
+  const withPort = (name: string): string => (port === undefined ? name : `${name}:${port}`)
+  if (scheme !== 'http' && scheme !== 'https') {
+    const isUsable = isHostName(host) && (port === undefined || isPort(port))
+    return [`"${scheme}" is not http or https`, `http://${isUsable ? withPort(host) : `HOST:${defaultPort}`}`]
   }
-  if ((authority.match(/:/g) ?? []).length > 1) {
-    throw malformed(
-      text,
-      'IPv6 addresses must be in brackets',
-      `${scheme}://[${authority.replace(/[[\]]/g, '')}]:${defaultPort}`,
-    )
-  }
-  const [host = '', port] = authority.split(':')
-  if (host === '')
-    throw malformed(text, 'the host is missing', `${scheme}://localhost${port ? `:${port}` : ''}`)
-  if (!/^[a-z0-9]([a-z0-9._-]*[a-z0-9])?\.?$/i.test(host)) {
+  if (user !== undefined) return ['user names are not supported', `${scheme}://${withPort(host)}`]
+  if (rest !== '') return [`unexpected "${rest}" after host and port`, `${scheme}://${withPort(host)}`]
+  if (host === '') return ['the host is missing', `${scheme}://${withPort('localhost')}`]
+  const bare = removeBrackets(host)
+  if (host === `[${bare}]`) {
+    if (!isIPv6(bare)) return [`"${bare}" is not an IPv6 address`, `${scheme}://[::1]:${defaultPort}`]
+  } else if (host.includes(':')) {
+    return ['IPv6 addresses must be in brackets', `${scheme}://[${bare}]:${defaultPort}`]
+  } else if (!isHostName(host)) {
     const nearest = host.replace(/[^a-z0-9._-]/gi, '').replace(/^[._-]+|[._-]+$/g, '')
-    throw malformed(
-      text,
-      `"${host}" is not a host name`,
-      `${scheme}://${nearest || 'HOST'}:${port ?? defaultPort}`,
-    )
+    return [`"${host}" is not a host name`, `${scheme}://${nearest || 'HOST'}:${port ?? defaultPort}`]
   }
-  return { host, port: portOf(text, scheme, host, port) }
+  if (port === undefined || isPort(port)) return null
+  return [`"${port}" is not a port from 1 to 65535`, `${scheme}://${host}:${defaultPort}`]
 }
 
-const portOf = (text: string, scheme: string, host: string, port: string | undefined): number => {
-  if (port === undefined) return defaultPort
-  const number = /^\d{1,5}$/.test(port) ? Number(port) : Number.NaN
-  if (number >= 1 && number <= 65_535) return number
-  throw malformed(text, `"${port}" is not a port from 1 to 65535`, `${scheme}://${host}:${defaultPort}`)
-}
+const isHostName = (text: string): boolean => /^[a-z0-9]([a-z0-9._-]*[a-z0-9])?\.?$/i.test(text)
+
+const isPort = (text: string): boolean =>
+  /^\d{1,5}$/.test(text) && Number(text) >= 1 && Number(text) <= 65_535
+
+const removeBrackets = (host: string): string => host.replaceAll(/[[\]]/g, '')
 
 const malformed = (text: string, wrong: string, suggestion: string): PreflightError =>
   new PreflightError('RP1001', `invalid address "${withoutCredentials(text)}": ${wrong}`, {

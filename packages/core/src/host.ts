@@ -44,7 +44,7 @@ export { type CallPlace, type CallReader, type DescribedCall, sqlText } from './
 export { builtinNamespaces, isBuiltin, isCustomCheck } from './checks/builtin.ts'
 export { neededFacts, pluginOf } from './checks/check.ts'
 export { type Collector, collectorOf, type PluginFact } from './checks/collector.ts'
-export { isSkipped } from './model/error-record.ts'
+export { isIngressDenied, isSkipped, wasCutShort } from './model/error-record.ts'
 export { deepFreeze } from './checks/deep-freeze.ts'
 export {
   compareSeverity,
@@ -219,7 +219,7 @@ export { collectedAt, ofCluster, withFacts } from './snapshot/with-facts.ts'
 export { firstWith, releasesBetween } from './versions/lookup.ts'
 export type { Migration, Release, SettingChange } from './versions/release.ts'
 export { acceptedProtocols } from './versions/service-protocol.ts'
-export { areUploadsInDoubt } from './members/uploads.ts'
+export { needsReadOfUploads } from './members/uploads.ts'
 export { storedCalls, type StoredCalls } from './versions/stored-calls.ts'
 export {
   beforeStep,

@@ -83,7 +83,7 @@ export const prepare = async (
     })
     const custom = new Set(customChecksIn(plugins))
     const planned = plan.planned.map((one): PlannedCheck =>
-      custom.has(one.check) ? { ...one, doubt: strayErrors.doubt } : one,
+      custom.has(one.check) ? { ...one, findStrayError: strayErrors.findRecent } : one,
     )
     return { plugins, collectors, config: loaded.config, plan: { ...plan, planned } }
   } catch (error) {

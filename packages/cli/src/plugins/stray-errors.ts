@@ -10,7 +10,7 @@ export interface StrayErrors {
   /** Notes an error. One that is `repeated` follows a logged one closely. */
   readonly add: () => 'fatal' | 'new' | 'repeated'
   /** Called when a custom check runs. Null once a minute has passed since the first run after the last error. */
-  readonly doubt: () => ErrorRecord | null
+  readonly findRecent: () => ErrorRecord | null
 }
 
 /** As long as a collector can take. */
@@ -38,7 +38,7 @@ export const trackStrayErrors = (now: () => number): StrayErrors => {
       loggedMs = now()
       return 'new'
     },
-    doubt: () => {
+    findRecent: () => {
       trustedFromMs = Math.min(trustedFromMs, now() + quietMs)
       // The text of the error can have secrets, so only the log has it.
       const message = 'an error was not handled, probably in a plugin (see the log)'

@@ -1,6 +1,7 @@
 import type { Check } from '../checks/check.ts'
 import { collectorOf } from '../checks/collector.ts'
 import { facts } from '../facts/facts.ts'
+import { areServicesLeftOut, wasNotRequested } from '../model/error-record.ts'
 import { factOf, type Snapshot, valueOf } from '../snapshot/snapshot.ts'
 
 /** Whether a check reads facts from the Admin API. */
@@ -26,10 +27,15 @@ export const singleAddressOnly = 'the node was skipped (--single-address)'
 
 /** Why a check is skipped: it is about a part of the cluster that the snapshot does not cover. Null if the check can run. */
 export const outOfScope = (check: Check, snapshot: Snapshot): string | null => {
-  // A skipped check would allow the step. Without a fact that it reads, it is unknown instead.
-  if (isAboutStep(check)) return valueOf(snapshot, facts.step) === undefined ? onlyForSteps : null
-  if (isWithoutNodes(snapshot))
-    return needsNodes(check) && !runsOnProbes(check, snapshot) ? noFabricAddress : null
+  if (isAboutStep(check)) {
+    // A skipped check would allow the step. Without another fact that it reads, it is unknown instead.
+    const hasStep = valueOf(snapshot, facts.step) !== undefined
+    return hasStep ? null : onlyForSteps
+  }
+  if (isWithoutNodes(snapshot)) {
+    const canRun = !needsNodes(check) || runsOnProbes(check, snapshot)
+    return canRun ? null : noFabricAddress
+  }
   return isAboutServices(check) ? whyServicesAreLeftOut(snapshot) : null
 }
 
@@ -55,8 +61,7 @@ export const whyServicesAreLeftOut = (snapshot: Snapshot): string | null => {
   const api = factOf(snapshot, facts.adminApi)
   if (api.status === 'collected') return null
   // Snapshots of earlier releases have none of these facts.
-  const isAbsent =
-    ['RP6003', 'RP1210'].includes(api.error.code) && valueOf(snapshot, facts.services) === undefined
-  if (isAbsent) return 'the Admin API was not read'
-  return api.error.code === 'RP4023' ? api.error.message : null
+  if (wasNotRequested(api.error) && valueOf(snapshot, facts.services) === undefined)
+    return 'the Admin API was not read'
+  return areServicesLeftOut(api.error) ? api.error.message : null
 }

@@ -8,23 +8,31 @@ export const failedUploadsOf = (reads: readonly MemberRead[], node: string): num
   return now === undefined ? 0 : countFailures(seriesOf(reads, now))
 }
 
-/** Whether a further read can show that the uploads of a node keep failing. */
-export const areUploadsInDoubt = (reads: readonly MemberRead[]): boolean =>
-  (reads.at(-1)?.nodes ?? []).some((now) => mayFailUploads(seriesOf(reads, now)))
+/** Whether a further read can show that the uploads of any node keep failing. */
+export const needsReadOfUploads = (reads: readonly MemberRead[]): boolean => {
+  const nodes = reads.at(-1)?.nodes ?? []
+  return nodes.some((node) => mayFailUploads(seriesOf(reads, node)))
+}
 
 /** Whether an upload has failed, and only a further read shows whether that goes on. */
 export const mayFailUploads = (series: Series): boolean => {
-  const last = series.at(-1)?.uploads
-  if (last === undefined || last.failed === 0 || countFailures(series) > 0) return false
-  if (last.failed > (series.at(-2)?.uploads?.failed ?? 0)) return true
+  const first = series[0]?.uploads
+  const previous = series.at(-2)?.uploads
+  const latest = series.at(-1)?.uploads
+  if (latest === undefined || latest.failed === 0) return false
+  const isKnownToFail = countFailures(series) > 0
+  if (isKnownToFail) return false
+  const hasJustFailed = latest.failed > (previous?.failed ?? 0)
+  if (hasJustFailed) return true
   // Restate can take longer than the pause between two reads to repeat an upload.
-  return series.length < limits.patientReads && series[0]?.uploads?.succeeded === last.succeeded
+  const hasSucceeded = first?.succeeded !== latest.succeeded
+  return !hasSucceeded && series.length < limits.patientReads
 }
 
-/** A run can be too short for several attempts, so earlier failures count toward the limit. */
+/** The failures since the last success. A run can be too short for several attempts, so earlier failures count toward the limit. */
 const countFailures = (series: Series): number => {
-  const last = series.at(-1)?.uploads
-  if (last === undefined || last.failed < limits.failedUploads) return 0
-  const first = series.find((own) => own?.uploads !== undefined && own.uploads.succeeded === last.succeeded)
-  return last.failed - (first?.uploads?.failed ?? 0)
+  const latest = series.at(-1)?.uploads
+  if (latest === undefined || latest.failed < limits.failedUploads) return 0
+  const afterLastSuccess = series.find((read) => read?.uploads?.succeeded === latest.succeeded)?.uploads
+  return latest.failed - (afterLastSuccess?.failed ?? 0)
 }

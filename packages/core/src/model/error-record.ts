@@ -27,6 +27,20 @@ export const isOutOfReach = ({ code }: Pick<ErrorRecord, 'code'>): boolean => co
 /** Whether the node was not asked, because `--single-address` was given. */
 export const isSkipped = ({ code }: Pick<ErrorRecord, 'code'>): boolean => code === 'RP6005'
 
+/** Whether a fact is not in a snapshot, because its run or capture did not ask for it. */
+export const wasNotRequested = ({ code }: Pick<ErrorRecord, 'code'>): boolean =>
+  code === 'RP6003' || code === 'RP1210'
+
+/** Whether the run ended before the answer came, by its timeout or a signal. */
+export const wasCutShort = ({ code }: Pick<ErrorRecord, 'code'>): boolean =>
+  code === 'RP6001' || code === 'RP6002'
+
+/** Whether the services were left out on purpose, for example because the cluster has not started yet. */
+export const areServicesLeftOut = ({ code }: Pick<ErrorRecord, 'code'>): boolean => code === 'RP4023'
+
+/** Whether the ingress, or a proxy before it, has answered with 401 or 403. */
+export const isIngressDenied = ({ code }: Pick<ErrorRecord, 'code'>): boolean => code === 'RP2403'
+
 /**
  * The reason for `unknown` if too few nodes answered: the error of a node that only this machine cannot reach, if there is one, or
  * else the given reason. Targets that are only out of reach are skipped and do not prevent the gate from passing.

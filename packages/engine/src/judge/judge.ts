@@ -8,7 +8,7 @@ import {
 } from '@restate-preflight/core'
 import { evaluateCheck, type Judgement, messageOf } from '@restate-preflight/core/host'
 import { outsideFor } from './applies.ts'
-import { withDoubt } from './doubt.ts'
+import { withholdPasses } from './stray-errors.ts'
 import { judgeWithBans } from './judge-for-bans.ts'
 import type { PlannedCheck } from '../select/plan.ts'
 import { TimeLimitReached, withTimeLimit } from './time-limit.ts'
@@ -52,7 +52,7 @@ export const judgeSnapshot = (
     const results = judgeWithBans(planned, snapshot, (seen) =>
       evaluate(check, { snapshot: seen, lifecycle, options, outside: outsideFor(check, seen), onRead }),
     )
-    const judgements = withDoubt(planned, results)
+    const judgements = withholdPasses(planned, results)
     return { planned, judgements, durationMs: Math.round((performance.now() - started) * 10) / 10 }
   }
   // Each time limit costs a thread, so all checks share one. Only if it is exceeded, the checks run one by one to find the cause.

@@ -1,7 +1,7 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { membersOf } from '@restate-preflight/core/helpers'
 import {
-  areUploadsInDoubt,
+  needsReadOfUploads,
   collectedAt,
   lifecycleOf,
   memberReadOf,
@@ -78,7 +78,7 @@ export const withMemberReads = (
     while (
       isNeeded &&
       pauses < maxPauses &&
-      (membersOf(reads).needsRead || (watchesUploads && areUploadsInDoubt(reads))) &&
+      (membersOf(reads).needsRead || (watchesUploads && needsReadOfUploads(reads))) &&
       isStoreRead(snapshot) &&
       !request.signal.aborted
     ) {

@@ -4,7 +4,7 @@ import { systemClock } from '../clock.ts'
 import { decideRun, type RunProgress } from './decide/decide-run.ts'
 import { type Decide, done } from '../drive/decide.ts'
 import { drive } from '../drive/drive.ts'
-import { againIfInDoubt } from '../judge/doubt.ts'
+import { repeatAfterStrayError } from '../judge/stray-errors.ts'
 import { askAboutDeployment } from '../report/deployment-checks.ts'
 import { leftOutTexts, type PlannedCheck } from '../select/plan.ts'
 import { describeSearch, dropIdleGuards, listChecksToRun } from './ban-search.ts'
@@ -21,7 +21,7 @@ import { withMemberReads } from './member-reads.ts'
 
 /** Checks a cluster once, or until the gate passes. */
 export const runChecks = (input: RunInput): Promise<RunResult> =>
-  againIfInDoubt(input.plan.planned, () => run(input))
+  repeatAfterStrayError(input.plan.planned, () => run(input))
 
 const run = (input: RunInput): Promise<RunResult> => {
   const { source, signal, clock = systemClock } = input

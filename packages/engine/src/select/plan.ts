@@ -72,8 +72,8 @@ export interface PlannedCheck {
   readonly options: { readonly [name: string]: unknown }
   /** Whether a waiver of the run may cover a finding. Default: none does. */
   readonly mayBeWaived?: (draft: FindingDraft) => boolean
-  /** Returns an error if a pass of the check cannot be trusted at the moment. */
-  readonly doubt?: () => ErrorRecord | null
+  /** Returns a recent error that no code has caught, and that this check may have caused. */
+  readonly findStrayError?: () => ErrorRecord | null
   /** Called for each fact that the check asks for. */
   readonly onRead?: EvaluationInput['onRead']
 }

@@ -28,7 +28,7 @@ import { severityOfMessage } from '../judge/judged-check.ts'
 import { withDerivedFacts, derivedFacts } from '../run/confirm/derived-facts.ts'
 import { judgeSnapshot } from '../judge/judge.ts'
 import type { PlannedCheck } from '../select/plan.ts'
-import { doubtAboutProbes, whyCallsWait, whyIngressIsUnusable } from './not-serving.ts'
+import { whyProbesAreOpen, whyCallsWait, whyIngressIsUnusable } from './not-serving.ts'
 
 /** A condition of `wait`. */
 export type Condition =
@@ -148,7 +148,7 @@ const judgeWithoutNodes = (word: string, { snapshot, lifecycle }: Observation): 
     }
   const outage = word === 'serving' ? lifecycle.outages.find(({ kind }) => kind !== 'handler') : undefined
   if (outage !== undefined) return { met: false, because: outage.problem, hopeless: null }
-  const doubt = word === 'serving' ? doubtAboutProbes(snapshot) : null
+  const doubt = word === 'serving' ? whyProbesAreOpen(snapshot) : null
   if (doubt !== null) return { met: false, because: doubt, hopeless: null }
   if (findEvidence(snapshot, lifecycle, []) !== null)
     return { met: true, because: 'all partitions answer a query of the Admin API', hopeless: null }

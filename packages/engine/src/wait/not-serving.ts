@@ -1,8 +1,15 @@
 import { agree, facts, type Lifecycle, type Snapshot, valueOf } from '@restate-preflight/core'
 import { wasExamined } from '@restate-preflight/core/helpers'
-import { factOf, isWithoutNodes, outagesIn, waitingLeaders } from '@restate-preflight/core/host'
+import {
+  isIngressDenied,
+  factOf,
+  isWithoutNodes,
+  outagesIn,
+  waitingLeaders,
+  wasCutShort,
+} from '@restate-preflight/core/host'
 import { factsInDoubt, withDerivedFacts } from '../run/confirm/derived-facts.ts'
-import { doubtAboutWrites } from './recent-writes.ts'
+import { whyWritesMayFail } from './recent-writes.ts'
 import { findEvidence, noEvidence } from '../report/evidence.ts'
 import { hasFailed, unreadText } from '../report/scope/unread.ts'
 import { examineCalls } from '../report/scope/calls.ts'
@@ -15,20 +22,35 @@ export const whyCallsWait = (
   snapshot: Snapshot,
   lifecycle: Lifecycle,
   before: Snapshot | undefined,
-): string | null => {
-  const unread = [facts.nodesConfiguration, facts.partitionTable, facts.logs].find((fact) =>
-    hasFailed(factOf(snapshot, fact)),
-  )
-  if (unread !== undefined) return `${unread.id} could not be read`
-  const doubt = doubtAboutProbes(snapshot) ?? doubtAboutWrites(snapshot)
-  if (doubt !== null) return doubt
+): string | null =>
+  whyMetadataIsUnread(snapshot) ??
+  whyProbesAreOpen(snapshot) ??
+  whyWritesMayFail(snapshot) ??
+  whyLeadersAreIdle(snapshot, before) ??
+  whyCallsFail(snapshot, lifecycle, before)
+
+const whyMetadataIsUnread = (snapshot: Snapshot): string | null => {
+  const needed = [facts.nodesConfiguration, facts.partitionTable, facts.logs]
+  const unread = needed.find((fact) => hasFailed(factOf(snapshot, fact)))
+  return unread === undefined ? null : `${unread.id} could not be read`
+}
+
+const whyLeadersAreIdle = (snapshot: Snapshot, before: Snapshot | undefined): string | null => {
   const idle = new Set(
     waitingLeaders(snapshot, before)
       .filter(({ progress }) => progress === 'stuck' || progress === 'unproven')
       .map(({ partition }) => partition),
   )
-  if (idle.size > 0)
-    return `no progress yet in ${agree(idle.size, 'partition', 'partitions')} ${[...idle].join(', ')}`
+  if (idle.size === 0) return null
+  return `no progress yet in ${agree(idle.size, 'partition', 'partitions')} ${[...idle].join(', ')}`
+}
+
+/** An outage, or the lack of a sign that calls get through. */
+const whyCallsFail = (
+  snapshot: Snapshot,
+  lifecycle: Lifecycle,
+  before: Snapshot | undefined,
+): string | null => {
   const compared = withDerivedFacts(
     snapshot,
     before === undefined ? [] : [{ snapshot: before, isConclusive: true }],
@@ -40,18 +62,18 @@ export const whyCallsWait = (
 }
 
 /** A closed port may be normal. But probes that were still running at the deadline may have been about to show an outage. */
-export const doubtAboutProbes = (snapshot: Snapshot): string | null => {
+export const whyProbesAreOpen = (snapshot: Snapshot): string | null => {
   const probes = factOf(snapshot, facts.probes)
   const attempts = probes.status === 'unavailable' ? [probes] : probes.value.ingresses
-  const wereCutShort = attempts.some(({ error }) => error?.code === 'RP6001' || error?.code === 'RP6002')
-  return wereCutShort ? 'the ingress has not answered yet' : null
+  const areOpen = attempts.some(({ error }) => error != null && wasCutShort(error))
+  return areOpen ? 'the ingress has not answered yet' : null
 }
 
 /** Why the configured ingress could not be tried; null if it could, or if none is configured. A proxy that asks for a token has answered. */
 export const whyIngressIsUnusable = (snapshot: Snapshot): string | null => {
   const ingress = valueOf(snapshot, facts.probes)?.ingresses.find(({ node }) => node === null)
   if (ingress?.error == null || wasExamined(ingress)) return null
-  return ingress.error.code === 'RP2403' ? null : ingress.error.message
+  return isIngressDenied(ingress.error) ? null : ingress.error.message
 }
 
 /** What a cluster that serves was not seen to do, in sentences. */

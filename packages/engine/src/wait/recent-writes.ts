@@ -25,7 +25,7 @@ export const recentWrites = (earlier: readonly Snapshot[], latest: Snapshot): re
 }
 
 /** Why the polls so far cannot rule out that writes fail; null if they can. */
-export const doubtAboutWrites = (snapshot: Snapshot): string | null => {
+export const whyWritesMayFail = (snapshot: Snapshot): string | null => {
   const writes = factOf(snapshot, facts.metadataWrites)
   return writes.status === 'unavailable' && isInDoubt(writes.error) ? writes.error.message : null
 }

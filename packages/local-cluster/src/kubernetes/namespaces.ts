@@ -1,4 +1,4 @@
-import { spawn, spawnSync } from 'node:child_process'
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, writeFileSync } from 'node:fs'
 import type { Duplex } from 'node:stream'
@@ -63,6 +63,7 @@ ip link add cni0 address 02:00:00:00:00:0${address.at(-1)} type bridge
 ip address add ${address}/24 dev cni0
 ip link set cni0 up`
 
+/** Also gives the machine its own names, and then runs its arguments. */
 const setUp = `${machineSetUp(hostAddress)}
 echo '127.0.0.1 localhost' > /run/hosts && mount --bind /run/hosts /etc/hosts
 echo 'nameserver 127.0.0.1' > /run/resolv.conf && mount --bind /run/resolv.conf /etc/resolv.conf
@@ -74,24 +75,29 @@ echo 'nameserver 127.0.0.1' > /run/resolv.conf && mount --bind /run/resolv.conf 
  */
 export const enterOwnNamespaces = async (): Promise<void> => {
   if (isInOwnNamespaces()) return
-  const inner = [...asMachine, '--net']
   const program = [process.execPath, ...process.execArgv, ...process.argv.slice(1)]
-  // Only a process outside of the namespace may map more than one user, so the shell waits for this one.
-  const handshake = 'echo >&3 && read -r _ <&3 && exec "$@" 3>&-'
-  const child = spawn(
-    'unshare',
-    ['--user', 'sh', '-c', handshake, 'sh', ...inner, 'sh', '-c', setUp, 'sh', ...program],
-    {
-      stdio: ['inherit', 'inherit', 'inherit', 'pipe'],
-      env: { ...process.env, [marker]: 'yes' },
-    },
-  )
+  // Each stage runs the stages after it.
+  const stages = [['--user'], runScript(waitForUsers), [...asMachine, '--net'], runScript(setUp), program]
+  const child = spawn('unshare', stages.flat(), {
+    stdio: ['inherit', 'inherit', 'inherit', 'pipe'],
+    env: { ...process.env, [marker]: 'yes' },
+  })
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
     process.on(signal, () => child.kill('SIGKILL'))
+  await mapUsers(child)
+  const [code] = (await once(child, 'exit')) as [number | null]
+  process.exit(code ?? 1)
+}
+
+/** The words after these are the arguments of the script. */
+const runScript = (script: string): readonly string[] => ['sh', '-c', script, 'sh']
+
+/** Only a process outside of a namespace may map more than one user. So the shell reports on descriptor 3, and waits for `mapUsers`. */
+const waitForUsers = 'echo >&3 && read -r _ <&3 && exec "$@" 3>&-'
+
+const mapUsers = async (child: ChildProcess): Promise<void> => {
   const pipe = child.stdio[3] as Duplex
   await once(pipe, 'data', { signal: AbortSignal.timeout(30_000) })
   for (const map of ['uid_map', 'gid_map']) writeFileSync(`/proc/${child.pid}/${map}`, '0 0 65536')
   pipe.end('\n')
-  const [code] = (await once(child, 'exit')) as [number | null]
-  process.exit(code ?? 1)
 }

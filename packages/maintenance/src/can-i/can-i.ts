@@ -1,7 +1,7 @@
 import { PreflightError, type Snapshot } from '@restate-preflight/core'
 import { lifecycleOf } from '@restate-preflight/core/host'
 import { abortCause, describeComparison } from '@restate-preflight/engine'
-import { againIfInDoubt } from '@restate-preflight/engine/parts'
+import { repeatAfterStrayError } from '@restate-preflight/engine/parts'
 import { withAdvisoryNotes } from './advisory-notes.ts'
 import { askCluster, type AskInput } from './ask.ts'
 import { buildCanIReport } from './build-can-i-report.ts'
@@ -41,7 +41,7 @@ interface CanIResult {
 export const canI = async (input: CanIInput): Promise<CanIResult> => {
   const { tool, signal, waitMs = 0 } = input
   const { source, notes } = withAdvisoryNotes(input.source, input.checks)
-  const asked = await againIfInDoubt(input.checks, () =>
+  const asked = await repeatAfterStrayError(input.checks, () =>
     askCluster({
       ...input,
       source,

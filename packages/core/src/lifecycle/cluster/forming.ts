@@ -1,8 +1,8 @@
-import { settlingSeconds } from '../../model/state.ts'
+import { type NodeStates, settlingSeconds } from '../../model/state.ts'
 import { agree } from '../../words/words.ts'
 import { identOf, secondsSince, type ClusterView } from '../cluster-view.ts'
 import type { ClusterStateDefinition } from '../definition.ts'
-import { isArriving, keysIn } from '../../cluster/states-in.ts'
+import { isArriving } from '../../cluster/states-in.ts'
 import { listNodes } from '../../snapshot/node-names.ts'
 
 export const forming: ClusterStateDefinition = {
@@ -25,34 +25,33 @@ export const forming: ClusterStateDefinition = {
     'split',
   ],
   judge: (view, nodes) => {
-    const arriving = keysIn(nodes, isArriving)
-    const served = keysIn(nodes, (state) => state === 'serving')
-    const newcomers = arriving.filter(
-      (key) => !view.nodes.some((node) => node.key === key && node.registered),
-    )
-    const joinsStore = view.nodes
-      .filter(({ key, id }) => isJoiningTheStore(view, key, id))
-      .map(({ key }) => key)
-    const someServe = view.nodesConfiguration !== undefined && served.length > 0
-    if (someServe && newcomers.length + joinsStore.length === 0) return null
-    const pending = [...new Set([...(served.length === 0 ? arriving : newcomers), ...joinsStore])]
-    if (pending.length === 0) return null
+    const awaited = findAwaitedNodes(view, nodes)
+    const keys = [...awaited.keys()]
+    if (keys.length === 0) return null
+    const byReason = Map.groupBy(keys, (key) => awaited.get(key))
     return {
-      because: `${listNodes(pending, view.nameOf)} ${agree(pending.length, 'has', 'have')} not fully joined yet`,
-      waitsFor: [
-        ...Map.groupBy(pending, (key) =>
-          joinsStore.includes(key)
-            ? 'its metadata server is joining the metadata store'
-            : nodes.get(key)?.because,
-        ),
-      ].map(
-        ([because = 'it gives no reason', keys]) => `${listNodes(keys, view.nameOf)} to join (${because})`,
-      ),
+      because: `${listNodes(keys, view.nameOf)} ${agree(keys.length, 'has', 'have')} not fully joined yet`,
+      waitsFor: [...byReason].map(([reason, own]) => `${listNodes(own, view.nameOf)} to join (${reason})`),
     }
   },
   nextSteps: () => [
     'Wait. A node usually joins within a second. If this takes longer than 60 s, check the log of that node.',
   ],
+}
+
+/** The nodes that the cluster waits for, each with its reason. */
+const findAwaitedNodes = (view: ClusterView, nodes: NodeStates): ReadonlyMap<string, string> => {
+  const awaited = new Map<string, string>()
+  const isAnyServing = [...nodes.values()].some(({ state }) => state === 'serving')
+  for (const [key, { state, because }] of nodes) {
+    // A registered node that returns to a running cluster only degrades it.
+    const isReturning = isAnyServing && view.nodes.some((node) => node.key === key && node.registered)
+    if (isArriving(state) && !isReturning) awaited.set(key, because)
+  }
+  for (const { key, id } of view.nodes)
+    if (isJoiningTheStore(view, key, id))
+      awaited.set(key, 'its metadata server is joining the metadata store')
+  return awaited
 }
 
 /** Whether the metadata server of a live node is about to join automatically. This usually takes 5 s. */
