@@ -1,4 +1,4 @@
-import { defineCheck, facts, type Finding } from '@restate-preflight/core'
+import { type Check, defineCheck, facts, type Finding } from '@restate-preflight/core'
 import type { RegisteredNode } from '@restate-preflight/core/model'
 import { type ClusterBuilder, clusterBuilder } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
@@ -7,11 +7,12 @@ import { run, sourceOf } from '../../../test/runs.ts'
 /** The finding about N3 of a check with this ID. */
 const findingIn = async (
   builder: ClusterBuilder,
-  id: `${string}/${string}`,
+  clues: Check['clues'],
   later?: ClusterBuilder,
 ): Promise<Finding | undefined> => {
   const check = defineCheck({
-    id,
+    id: 'acme/node-works',
+    clues,
     should: 'the node works',
     messages: { 'no-answer': { summary: 'It fails', impact: 'Copies are missing.', fix: ['Look at it.'] } },
     facts: {},
@@ -19,7 +20,7 @@ const findingIn = async (
     run: ({ report }) => report('no-answer', {}, { targets: [{ kind: 'node', id: 'N3' }] }),
   })
   const { report } = await run(sourceOf(builder, later ?? builder).source, [check], later ? 'all' : 'off')
-  return report.findings.find((finding) => finding.check === id)
+  return report.findings.find((finding) => finding.check === check.id)
 }
 
 const registered = (id: number, changes: Partial<RegisteredNode>): ClusterBuilder =>
@@ -28,6 +29,7 @@ const registered = (id: number, changes: Partial<RegisteredNode>): ClusterBuilde
     nodes: configuration.nodes.map((node) => (node.id === id ? { ...node, ...changes } : node)),
   }))
 
+const ofNode = ['emptied-node', 'left-in-old-store', 'shared-address', 'unregistered-change'] as const
 const crashing = { node: 'N3', partition: 0, errors: 5 }
 const withProxy = (proxy: string | null) =>
   clusterBuilder().set(facts.settings, { 'worker.invoker.http-proxy': proxy }, 'N2')
@@ -35,40 +37,36 @@ const withProxy = (proxy: string | null) =>
 it.each([
   [
     'n4 (N4) has registered with the address of n3',
-    'health/node-alive',
+    ofNode,
     registered(4, { address: 'http://127.0.0.1:5003/' }).down('N3'),
   ],
-  [
-    'n3 (N3) is registered at http://copy:5122, but',
-    'health/node-alive',
-    registered(3, { address: 'http://copy:5122/' }),
-  ],
-  ['but is registered as worker.', 'health/node-alive', registered(3, { roles: ['worker'] })],
+  ['n3 (N3) is registered at http://copy:5122, but', ofNode, registered(3, { address: 'http://copy:5122/' })],
+  ['but is registered as worker.', ofNode, registered(3, { roles: ['worker'] })],
   [
     'n3 (N3) has counted 7 failed snapshot downloads',
-    'consistency/replicas-run',
+    ['failed-downloads'],
     clusterBuilder().set(facts.crashingReplicas, [{ ...crashing, failedDownloads: 7 }]),
   ],
-  ['n2 (N2) has a proxy', 'services/deployments-answer', withProxy('http:#1')],
-] as const)('adds "%s" to %s', async (text, id, builder) => {
-  expect((await findingIn(builder, id))?.details).toContain(text)
+  ['n2 (N2) has a proxy', ['proxy-to-services'], withProxy('http:#1')],
+] as const)('adds "%s"', async (text, clues, builder) => {
+  expect((await findingIn(builder, clues))?.details).toContain(text)
 })
 
 it.each([
-  ['a node that matches its entry', 'health/node-alive', clusterBuilder()],
+  ['a node that matches its entry', ofNode, clusterBuilder()],
   [
     'a drained node that still has data',
-    'health/node-alive',
+    ofNode,
     registered(3, { workerState: 'draining', storageState: 'read-only' }).down('N3'),
   ],
   [
     'a replica without failed downloads',
-    'consistency/replicas-run',
+    ['failed-downloads'],
     clusterBuilder().set(facts.crashingReplicas, [crashing]),
   ],
-  ['workers without a proxy', 'services/deployments-answer', withProxy(null)],
-] as const)('adds nothing for %s', async (_, id, builder) => {
-  expect(await findingIn(builder, id)).toMatchObject({
+  ['workers without a proxy', ['proxy-to-services'], withProxy(null)],
+] as const)('adds nothing for %s', async (_, clues, builder) => {
+  expect(await findingIn(builder, clues)).toMatchObject({
     details: '',
     impact: 'Copies are missing.',
     actions: [{ text: 'Look at it.' }],
@@ -82,5 +80,5 @@ it.each([
 ])('compares a counter of 7 with %i at the re-check', async (count, text) => {
   const counting = (failedDownloads: number) =>
     clusterBuilder().set(facts.crashingReplicas, [{ ...crashing, failedDownloads }])
-  expect((await findingIn(counting(7), 'consistency/replicas-run', counting(count)))?.details).toContain(text)
+  expect((await findingIn(counting(7), ['failed-downloads'], counting(count)))?.details).toContain(text)
 })
