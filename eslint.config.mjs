@@ -7,15 +7,7 @@ import { listZones } from './tools/folder-order.mjs'
 import { noLazyCycle } from './tools/no-lazy-cycle.mjs'
 import { onePlaceForWrites } from './tools/one-place-for-writes.mjs'
 
-const tests = [
-  '**/*.test.ts',
-  '**/test/**/*.ts',
-  'e2e/**/*.ts',
-  'tools/**/*.ts',
-  'bench/**/*.ts',
-  'proofs/**/*.ts',
-  'docs/**/*.ts',
-]
+const tests = ['**/*.test.ts', '**/test/**/*.ts', 'e2e/**/*.ts', 'tools/**/*.ts', 'docs/**/*.ts']
 
 /** Rooms whose every answer follows from their arguments: no clock, no randomness, no environment, no output. */
 const pureRooms = [

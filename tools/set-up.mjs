@@ -61,7 +61,7 @@ function usageOf(name, group) {
     ...Object.entries(group).map(([member, { about }]) => `  ${member.padEnd(width)}  ${about}`),
     '',
     '--no-build skips the installation and the build. --cli runs the bin script of another build.',
-    'Each script in bench/ and proofs/ starts with its options.',
+    'Each script in e2e/bench/ and e2e/proofs/ starts with its options.',
   ].join('\n')
 }
 

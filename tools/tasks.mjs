@@ -15,90 +15,90 @@ const proofs = {
   audits: {
     about: 'audits a cluster while it changes, crashes and is upgraded',
     needs: ['cli'],
-    command: `${source} proofs/audits.ts`,
+    command: `${source} e2e/proofs/audits.ts`,
   },
   'can-i': {
     about: 'compares the answers of `can-i stop` with clusters that lose these nodes',
     needs: ['cli'],
-    command: `${source} proofs/can-i.ts`,
+    command: `${source} e2e/proofs/can-i.ts`,
   },
   compose: {
     about: 'starts the Compose file with images from local files (needs Docker with Compose)',
     needs: ['cli', 'binaries'],
-    command: `${source} proofs/compose.ts`,
+    command: `${source} e2e/proofs/compose.ts`,
   },
   deploy: {
     about: 'asks about 44 deployments of a service in use, makes each one, and compares the results',
     needs: ['cli', 'binaries'],
-    command: `${source} proofs/deploy.ts`,
+    command: `${source} e2e/proofs/deploy.ts`,
   },
   fleet: {
     about: 'kills a worker and PostgreSQL while three `serve` processes watch 301 clusters',
     needs: ['cli', 'binaries'],
-    command: `${source} proofs/fleet.ts`,
+    command: `${source} e2e/proofs/fleet.ts`,
   },
   fuzz: {
     about: 'gives damaged input to the parsers for five minutes, with a new seed',
-    command: 'node proofs/fuzz.ts',
+    command: 'node e2e/proofs/fuzz.ts',
   },
   image: {
     about: 'builds the container image and runs it (needs Docker)',
-    command: 'proofs/image.sh',
+    command: 'e2e/proofs/image.sh',
   },
   kubernetes: {
     about: 'installs the chart on a real Kubernetes, and stops pods and machines (needs root)',
     needs: ['cli', 'binaries'],
-    command: `${source} proofs/kubernetes.ts`,
+    command: `${source} e2e/proofs/kubernetes.ts`,
   },
   lifecycle: {
     about: 'bootstraps 50 clusters and polls their state',
-    command: `${source} proofs/lifecycle.ts`,
+    command: `${source} e2e/proofs/lifecycle.ts`,
   },
   manifests: {
     about: 'compares the answers of `can-i register --manifest` with the dry run of real servers',
     needs: ['binaries'],
-    command: `${source} proofs/manifests.ts`,
+    command: `${source} e2e/proofs/manifests.ts`,
   },
   metadata: {
     about:
       'edits metadata and restores backups, pastes what the audit prints, and restarts (needs etcd and BusyBox)',
     needs: ['cli'],
-    command: `${source} proofs/metadata.ts`,
+    command: `${source} e2e/proofs/metadata.ts`,
   },
   recipes: {
     about: 'follows the deployment guide with harmless and broken releases (needs Go and Python)',
     needs: ['cli', 'binaries'],
-    command: `${source} proofs/recipes.ts`,
+    command: `${source} e2e/proofs/recipes.ts`,
   },
   replay: {
     about: 'replays calls on changed handlers with each tested SDK, then resumes them there',
     needs: ['cli', 'binaries'],
-    command: `${source} proofs/replay.ts`,
+    command: `${source} e2e/proofs/replay.ts`,
   },
   rollback: {
     about:
       'rolls back 240 changed handlers, and compares the effects and the result of each call (needs Python)',
     needs: ['cli', 'binaries'],
-    command: `${source} proofs/rollback.ts`,
+    command: `${source} e2e/proofs/rollback.ts`,
   },
   rolling: {
     about: 'calls a service while `plan` restarts five nodes and upgrades three',
     needs: ['cli', 'binaries'],
-    command: `${source} proofs/rolling.ts`,
+    command: `${source} e2e/proofs/rolling.ts`,
   },
   sdks: {
     about: 'tests the commands with services in six languages (needs their toolchains)',
     needs: ['cli', 'binaries'],
-    command: `${source} proofs/sdks.ts`,
+    command: `${source} e2e/proofs/sdks.ts`,
   },
   traffic: {
     about: 'judges recorded calls from a folder, unchanged and with injected faults',
-    command: `${source} proofs/traffic.ts`,
+    command: `${source} e2e/proofs/traffic.ts`,
   },
   truth: {
     about: 'breaks nodes and services, and compares each verdict with what callers see',
     needs: ['cli', 'binaries'],
-    command: `${source} proofs/truth.ts`,
+    command: `${source} e2e/proofs/truth.ts`,
   },
 }
 
@@ -106,47 +106,47 @@ const benchmarks = {
   'can-i': {
     about: 'measures what the history adds to the time of `can-i restart`',
     needs: ['cli'],
-    command: `${source} bench/can-i.ts`,
+    command: `${source} e2e/bench/can-i.ts`,
   },
   check: {
     about:
       'compares the time of `check` with the same reads by the tools of Restate (needs hyperfine and curl)',
     needs: ['cli'],
-    command: `${source} bench/check.ts`,
+    command: `${source} e2e/bench/check.ts`,
   },
   configure: {
     about: 'measures `can-i configure` with files of 100 settings',
     needs: ['cli', 'binaries'],
-    command: `${source} bench/configure.ts`,
+    command: `${source} e2e/bench/configure.ts`,
   },
   findings: {
     about: 'measures a custom check with 10,000 findings',
     needs: ['cli', 'binaries'],
-    command: `${source} bench/findings.ts`,
+    command: `${source} e2e/bench/findings.ts`,
   },
   deployments: {
     about: 'measures the commands with 5,000 deployments',
     needs: ['cli', 'binaries'],
-    command: `${source} bench/deployments.ts`,
+    command: `${source} e2e/bench/deployments.ts`,
   },
   forecasts: {
     about: 'measures the accuracy of forecasts',
-    command: `${source} bench/forecasts.ts`,
+    command: `${source} e2e/bench/forecasts.ts`,
   },
   history: {
     about: 'measures the space that 14 days of a cluster take',
     needs: ['cli', 'binaries'],
-    command: `${source} bench/history.ts`,
+    command: `${source} e2e/bench/history.ts`,
   },
   migration: {
     about: 'measures how long Restate 1.8 takes to migrate 100,000 calls',
     needs: ['binaries'],
-    command: `${source} bench/migration.ts`,
+    command: `${source} e2e/bench/migration.ts`,
   },
   outcomes: {
     about: 'measures `check` with 1,000,000 completed calls',
     needs: ['cli', 'binaries'],
-    command: `${source} bench/outcomes.ts`,
+    command: `${source} e2e/bench/outcomes.ts`,
   },
   queries: {
     about: 'sends each query to a server while it grows to 420,000 calls',
@@ -156,27 +156,27 @@ const benchmarks = {
   replay: {
     about: 'measures `replay` with 1,000 open calls',
     needs: ['cli', 'binaries'],
-    command: `${source} bench/replay.ts`,
+    command: `${source} e2e/bench/replay.ts`,
   },
   scale: {
     about: 'measures `check` on large simulated clusters',
     needs: ['cli'],
-    command: `${source} bench/scale.ts`,
+    command: `${source} e2e/bench/scale.ts`,
   },
   serve: {
     about: 'measures `serve` with 50 simulated clusters',
     needs: ['cli'],
-    command: `${source} bench/serve.ts`,
+    command: `${source} e2e/bench/serve.ts`,
   },
   'serve-memory': {
     about: 'measures the memory of `serve` during 5,000 checks',
     needs: ['cli'],
-    command: `${source} bench/serve-memory.ts`,
+    command: `${source} e2e/bench/serve-memory.ts`,
   },
   services: {
     about: 'measures the queries with 100,000 invocations',
     needs: ['cli'],
-    command: `${source} bench/services.ts`,
+    command: `${source} e2e/bench/services.ts`,
   },
 }
 

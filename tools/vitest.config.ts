@@ -4,6 +4,6 @@ import base from '../vitest.base.ts'
 export default mergeConfig(
   base,
   defineConfig({
-    test: { isolate: true, include: ['*.test.ts', 'reference/*.test.ts', '../{bench,proofs}/**/*.test.ts'] },
+    test: { isolate: true, include: ['*.test.ts', 'reference/*.test.ts'] },
   }),
 )

@@ -42,8 +42,8 @@ export const sourcesOfPages = (): ReadonlyMap<string, string> =>
       return [`reference/checks/${plugin}/${check}.md`, file] as const
     }),
     ['contributing.md', 'CONTRIBUTING.md'],
-    ['proofs.md', 'proofs/README.md'],
-    ['benchmarks.md', 'bench/README.md'],
+    ['proofs.md', 'e2e/proofs/README.md'],
+    ['benchmarks.md', 'e2e/bench/README.md'],
     ['changelog.md', 'CHANGELOG.md'],
   ])
 

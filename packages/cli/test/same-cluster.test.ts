@@ -45,14 +45,17 @@ describe('a restate-preflight command in the output', () => {
   })
 
   // `can-i` is always followed by a question.
-  it.each(Object.entries(commands).filter(([id]) => id !== 'can-i'))('has only flags of the command %s', (id, { flags = {} }) => {
-    const known = Object.entries<{ readonly char?: string }>(flags).flatMap(([name, { char }]) => [
-      `--${name}`,
-      ...(char === undefined ? [] : [`-${char}`]),
-    ])
-    const added = withFlags(`restate-preflight ${id.replaceAll(':', ' ')}`, all).match(/(?<= )--?\w[\w-]*/g)
-    expect(known).toEqual(expect.arrayContaining(added ?? []))
-  })
+  it.each(Object.entries(commands).filter(([id]) => id !== 'can-i'))(
+    'has only flags of the command %s',
+    (id, { flags = {} }) => {
+      const known = Object.entries<{ readonly char?: string }>(flags).flatMap(([name, { char }]) => [
+        `--${name}`,
+        ...(char === undefined ? [] : [`-${char}`]),
+      ])
+      const added = withFlags(`restate-preflight ${id.replaceAll(':', ' ')}`, all).match(/(?<= )--?\w[\w-]*/g)
+      expect(known).toEqual(expect.arrayContaining(added ?? []))
+    },
+  )
 })
 
 describe('a report', () => {

@@ -12,7 +12,7 @@ import { parseEnv } from 'node:util'
 import { execa } from 'execa'
 import { makeImages } from './compose/images.ts'
 
-const inDocs = (path: string) => new URL(`../docs/${path}`, import.meta.url)
+const inDocs = (path: string) => new URL(`../../docs/${path}`, import.meta.url)
 
 if ((await execa('docker', ['compose', 'version'], { reject: false, timeout: 30_000 })).failed)
   throw new Error('`docker compose` does not work. Run tools/docker-engine.sh and tools/programs.sh.')

@@ -9,11 +9,11 @@ import { globSync, readFileSync } from 'node:fs'
 import { join, sep } from 'node:path'
 
 const [seconds = 30, seed = randomInt(2 ** 31)] = process.argv.slice(2).map(Number)
-const packages = join(import.meta.dirname, '../packages')
+const packages = join(import.meta.dirname, '../../packages')
 const files = globSync('*/{src,test}/**/*.test.ts', { cwd: packages }).filter((file) =>
   readFileSync(join(packages, file), 'utf8').includes("process.env['FUZZ']"),
 )
-const vitest = join(import.meta.dirname, '../node_modules/vitest/vitest.mjs')
+const vitest = join(import.meta.dirname, '../../node_modules/vitest/vitest.mjs')
 const parameters = { seed, numRuns: Number.MAX_SAFE_INTEGER, interruptAfterTimeLimit: seconds * 1_000 }
 
 console.log(`Seed ${seed}, ${seconds} s for each property in ${files.length} files`)

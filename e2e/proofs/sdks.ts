@@ -63,7 +63,7 @@ const proveService = async (name: string, command: Command): Promise<void> => {
     results.push({ name, part, ...findings })
     for (const text of [...findings.harmful, ...findings.wrong]) console.log(`WRONG ${name}: ${text}`)
     if (!options.record || readBy === undefined) continue
-    const folder = join(import.meta.dirname, '../packages', readBy, 'test/recorded/sdks')
+    const folder = join(import.meta.dirname, '../../packages', readBy, 'test/recorded/sdks')
     const lines = Object.entries({ sdk, ...recorded }).map((pair) =>
       pair.map((one) => JSON.stringify(one)).join(': '),
     )

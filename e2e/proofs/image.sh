@@ -2,9 +2,9 @@
 # Builds the image of the Dockerfile and runs it. If the base image cannot be pulled, one with the Node.js and npm of this machine
 # takes its place during the test.
 #
-#   proofs/image.sh
+#   e2e/proofs/image.sh
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 
 readonly BASE=node:24-slim IMAGE=restate-preflight:proof
 

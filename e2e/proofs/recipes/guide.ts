@@ -21,7 +21,7 @@ export interface Pipeline {
 }
 
 const guide = await readFile(
-  join(import.meta.dirname, '../../docs/how-to/gate-a-service-deployment.md'),
+  join(import.meta.dirname, '../../../docs/how-to/gate-a-service-deployment.md'),
   'utf8',
 )
 

@@ -6,7 +6,7 @@ import type { Kubernetes } from '@restate-preflight/local-cluster/kubernetes'
 import { execa } from 'execa'
 import { type Fault, startVpn } from './vpn.ts'
 
-const root = join(import.meta.dirname, '../..')
+const root = join(import.meta.dirname, '../../..')
 
 /** Its collector needs the port-forward to the Admin API. */
 const ownPlugin = `import { defineCheck, defineFact, definePlugin } from 'restate-preflight'

@@ -4,7 +4,7 @@ import { cliPath } from '@restate-preflight/local-cluster/harness'
 import type { Kubernetes } from '@restate-preflight/local-cluster/kubernetes'
 import { execa, type ResultPromise } from 'execa'
 
-export const root = join(import.meta.dirname, '../..')
+export const root = join(import.meta.dirname, '../../..')
 export const namespace = 'restate'
 export const podNames = ['restate-0', 'restate-1', 'restate-2'] as const
 /** Selects the pods of Restate, whose own labels differ between its chart and its operator. */

@@ -6,7 +6,7 @@
  *
  * FOLDER has files `*.csv` or `*.csv.gz` with the columns start_ms,duration_ms,status,handler. A file named `invented` is not part of the
  * totals. Without a folder, seeded series are judged. `--short` reads every ten minutes instead of each, and makes a quarter of the releases.
- * The exit code is 1 if a goal is missed. The goals are set for the recordings that proofs/README.md names.
+ * The exit code is 1 if a goal is missed. The goals are set for the recordings that e2e/proofs/README.md names.
  */
 import { parseArgs } from 'node:util'
 import { type Behavior, randomWorkload, type Workload } from '@restate-preflight/testkit/traffic'

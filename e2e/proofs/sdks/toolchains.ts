@@ -8,7 +8,7 @@ export type Command = readonly [file: string, ...args: string[]]
 /** Installs the dependencies of a service, lints and builds it, and returns the command that starts it. */
 type Build = () => Promise<Command>
 
-const sources = join(import.meta.dirname, '../../e2e/sdks')
+const sources = join(import.meta.dirname, '../../sdks')
 const cache = join(homedir(), '.cache/restate-preflight-sdks')
 
 /** Short runs of the JVM are faster without its optimizing compiler. */

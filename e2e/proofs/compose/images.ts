@@ -17,7 +17,7 @@ export interface Images extends AsyncDisposable {
 
 /** Makes the images below the folder `scratch`, so that no registry is needed. */
 export const makeImages = async (scratch: string): Promise<Images> => {
-  const cli = fileURLToPath(new URL('../../packages/cli', import.meta.url))
+  const cli = fileURLToPath(new URL('../../../packages/cli', import.meta.url))
   const postgres = await imported('postgres', await postgresImage(scratch), scratch)
   const worker = await imported('worker', preflightImage(cli), scratch)
   const restate = await imported('restate', restateImage(defaultVersion), scratch)
