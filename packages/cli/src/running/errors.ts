@@ -1,4 +1,4 @@
-import { stripVTControlCharacters } from 'node:util'
+import { stripVTControlCharacters, styleText } from 'node:util'
 import * as Errors from '@oclif/core/errors'
 import { nearestWord } from '@restate-preflight/config'
 import { preflight, PreflightError, type Action, type ErrorRecord } from '@restate-preflight/core'
@@ -41,7 +41,8 @@ export const describeError = (
     argv,
     hasStrayWords(error),
   )
-  const paint = (code: number, text: string) => (stream.color ? `\u001b[${code}m${text}\u001b[0m` : text)
+  const paint = (format: 'red' | 'bold' | 'dim' | 'cyan', text: string) =>
+    stream.color ? styleText(format, text, { validateStream: false }) : text
   const actions =
     record.code === 'RP1007' && record.actions === undefined
       ? [helpFor(argv, commandIds)]
@@ -49,15 +50,17 @@ export const describeError = (
   const steps = completeSteps(actions, { flags: clusterFlagsIn(argv) })
   const title = isErrorCode(record.code) ? errorCatalogue[record.code].title : 'error'
   const lines = [
-    `${paint(31, '✗')} ${paint(1, `${record.code} ${title}`)}`,
+    `${paint('red', '✗')} ${paint('bold', `${record.code} ${title}`)}`,
     ...printable(record.message.split('\n')).map((line) => fitLine('  ', line, stream)),
-    ...printable(record.layers).map((layer) => paint(2, fitLine('  · ', layer, stream))),
-    ...steps.map((action) => stepText(`  ${paint(36, '→')} `, printable(action), stream)),
-    ...(isErrorCode(record.code) ? [`  ${paint(2, `more: restate-preflight explain ${record.code}`)}`] : []),
+    ...printable(record.layers).map((layer) => paint('dim', fitLine('  · ', layer, stream))),
+    ...steps.map((action) => stepText(`  ${paint('cyan', '→')} `, printable(action), stream)),
+    ...(isErrorCode(record.code)
+      ? [`  ${paint('dim', `more: restate-preflight explain ${record.code}`)}`]
+      : []),
   ]
   const stack =
     ['RP9001', 'RP7010'].includes(record.code) && error instanceof Error && error.stack
-      ? printable(error.stack.split('\n')).map((line) => paint(2, line))
+      ? printable(error.stack.split('\n')).map((line) => paint('dim', line))
       : []
   return `${[...lines, ...stack].join('\n')}\n`
 }
