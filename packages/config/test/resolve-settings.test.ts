@@ -44,6 +44,7 @@ describe('resolveSettings', () => {
       cluster: null,
       environment: null,
       gate: null,
+      isAudit: false,
       listedBy: { select: 'profile', skip: 'profile' },
       proxy: null,
       profile: 'default',
