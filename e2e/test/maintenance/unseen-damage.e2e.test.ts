@@ -83,7 +83,8 @@ it('restarts nothing while the named history cannot be read, and charges no paym
 })
 
 it('keeps the past of two clusters with one name that take turns behind one port', async () => {
-  const [first, second] = [await startServing(), await startServing()]
+  const named = { env: { ...env, RESTATE_CLUSTER_NAME: 'shop' } }
+  const [first, second] = [await startServing(named), await startServing(named)]
   await using payments = await startPayments(first)
   const { folder, waitForCaches } = await createUser(first)
   const probe = await startRelay(first.node('n1').address)

@@ -114,7 +114,7 @@ describe('a service that breaks a rule', () => {
   it('fails check and pre-deploy', async () => {
     expect(await run(shared, 'check')).toMatch(/^exit 1: .*Cron\/tick pauses after 5 attempts/)
     expect(await run(shared, 'gate', 'pre-deploy', ...nodes(), ...apartFromPace)).toMatch(
-      /^exit 1: .*Cron\/tick pauses.*To deploy the fix, add `--skip acme\/cron-never-pauses`/,
+      /^exit 1: .*Cron\/tick pauses.*To deploy the fix, add `--skip \S*acme\/cron-never-pauses`/,
     )
   })
 

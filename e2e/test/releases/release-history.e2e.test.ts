@@ -6,8 +6,11 @@ import { simulate } from '@restate-preflight/testkit/simulation'
 import { fixture, preflight } from '../../src/preflight.ts'
 import { release } from './release.ts'
 
-describe('a frozen history', () => {
-  const files = release('history-3')
+describe.each([
+  ['history-3', 'eac1d46e402a8d2c'],
+  ['history-4', '9f6ffcd84ae2c146'],
+])('the frozen %s', (folder, checksum) => {
+  const files = release(folder)
 
   /** `runs.json` has what `history export` printed for each cluster when the files were written. */
   const expectAllRuns = async (location: string) => {
@@ -27,21 +30,24 @@ describe('a frozen history', () => {
 
   it('is unchanged', () => {
     const hash = createHash('sha256')
-    for (const name of readdirSync(fixture('releases/history-3')).toSorted())
-      hash.update(readFileSync(fixture(`releases/history-3/${name}`)))
-    expect(hash.digest('hex').slice(0, 16)).toBe('eac1d46e402a8d2c')
+    for (const name of readdirSync(fixture(`releases/${folder}`)).toSorted())
+      hash.update(readFileSync(fixture(`releases/${folder}/${name}`)))
+    expect(hash.digest('hex').slice(0, 16)).toBe(checksum)
   })
 
-  it('keeps all its runs in SQLite, version 3', async () => {
+  it('keeps all its runs in SQLite', async () => {
     await expectAllRuns(files.path('history.db'))
   })
 
   // Skipped only if PostgreSQL is not installed, which the output shows, and never with CI=true.
-  it.skipIf(whyNoPostgres())('keeps all its runs in PostgreSQL, version 1', async () => {
+  it.skipIf(whyNoPostgres())('keeps all its runs in PostgreSQL', async () => {
     await using postgres = await startPostgres()
     const url = await postgres.createDatabase()
     await postgres.query(url, `\\include '${files.path('postgres.sql')}'`)
     await expectAllRuns(url)
+    // A forecast reads the last snapshot, and migrates nothing.
+    const forecast = await preflight(['forecast', '--cluster', 'shop', '--history', url])
+    expect(forecast).toMatchObject({ exitCode: 0, stderr: '' })
   })
 })
 
