@@ -83,7 +83,7 @@ it('restarts nothing while the named history cannot be read, and charges no paym
 })
 
 it('keeps the past of two clusters with one name that take turns behind one port', async () => {
-  const named = { env: { ...env, RESTATE_CLUSTER_NAME: 'shop' } }
+  const named = { clusterName: 'shop' }
   const [first, second] = [await startServing(named), await startServing(named)]
   await using payments = await startPayments(first)
   const { folder, waitForCaches } = await createUser(first)
@@ -113,7 +113,7 @@ it('keeps the past of two clusters with one name that take turns behind one port
 
   const accept = findings[0]?.actions.find(({ command }) => command?.includes('waiver add'))?.command ?? ''
   const line = /waiver add .* --reason/.exec(accept)?.[0].replaceAll("'", '') ?? ''
-  expect((await through(second, line, 'intended')).exitCode).toBe(0)
+  expect((await through(second, `${line} intended`)).exitCode).toBe(0)
   expect((await audit(second)).gate.exitCode).toBe(0)
 
   const damaged = await audit(first)
