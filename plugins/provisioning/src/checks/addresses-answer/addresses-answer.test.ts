@@ -1,6 +1,13 @@
 import { facts } from '@restate-preflight/core'
-import { addressOf, clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { evaluateCheck, lifecycleOf } from '@restate-preflight/core/host'
+import {
+  addressOf,
+  type ClusterBuilder,
+  clusterBuilder,
+  unprovisionedBuilder,
+} from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
+import { expect, it } from 'vitest'
 import { addressesAnswer } from './addresses-answer.ts'
 
 const threeAddresses = () => clusterBuilder({ addresses: 3 })
@@ -60,4 +67,20 @@ checkTester(addressesAnswer, {
       targets: [addressOf(2)],
     },
   ],
+})
+
+it('advises to forget the address of a removed node, and to start a registered one', () => {
+  const readAdvice = (cluster: ClusterBuilder, tombstones: readonly number[]) => {
+    const snapshot = cluster.change(facts.nodesConfiguration, (known) => ({ ...known, tombstones })).build()
+    const results = evaluateCheck(addressesAnswer, {
+      snapshot,
+      lifecycle: lifecycleOf(snapshot),
+      options: {},
+    })
+    return JSON.stringify(results.map(({ outcome }) => outcome))
+  }
+  const silentAddress = () => threeAddresses().lose(facts.addressContact, addressOf(3), 'RP2101')
+  expect(readAdvice(silentAddress(), [4])).toContain('out of your configuration')
+  expect(readAdvice(silentAddress(), [])).not.toContain('out of your configuration')
+  expect(readAdvice(threeAddresses().down('N3'), [4])).not.toContain('out of your configuration')
 })

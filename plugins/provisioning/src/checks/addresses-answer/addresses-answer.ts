@@ -1,5 +1,5 @@
 import { defineCheck, facts, type Cause } from '@restate-preflight/core'
-import { isGatewayFailure } from '@restate-preflight/core/helpers'
+import { isGatewayFailure, isSilent } from '@restate-preflight/core/helpers'
 
 /** Errors of a run that ended before it asked the address, or that did not ask it. They say nothing about the address. */
 const notAsked = new Set(['RP1210', 'RP1211', 'RP3006', 'RP6001', 'RP6002', 'RP6003', 'RP6005', 'RP6006'])
@@ -9,8 +9,8 @@ export const addressesAnswer = defineCheck({
   should: 'every given address answers as a Restate node',
   tags: ['network'],
   per: 'address',
-  facts: { contacts: facts.addressContact },
-  absence: { judged: ['contacts'] },
+  facts: { contacts: facts.addressContact, register: facts.nodesConfiguration },
+  absence: { judged: ['contacts'], spared: ['register'] },
   phase: 'always',
   messages: {
     'no-answer': {
@@ -24,7 +24,7 @@ export const addressesAnswer = defineCheck({
       ],
     },
   },
-  run({ target, nodes, look, available, report, unknown, notApplicable }) {
+  run({ target, nodes, lifecycle, look, available, report, unknown, notApplicable }) {
     const contact = look('contacts')
     if (contact.status === 'collected') return
     const { code, message } = contact.error
@@ -36,6 +36,18 @@ export const addressesAnswer = defineCheck({
       check: 'health/node-alive',
       target: { kind: 'node', id: key },
     }))
-    report('no-answer', { address: target.id, code, reason: message }, { follows })
+    const register = look('register')
+    const hasRemovedNodes = register.status === 'collected' && register.value.tombstones.length > 0
+    // With a registered node down, the address can be another name of that node.
+    const allAnswer = nodes.every(
+      ({ key, registered }) => !registered || !isSilent(lifecycle.nodes.get(key)?.state),
+    )
+    const advice = hasRemovedNodes && allAnswer ? { fix: afterRemoval } : {}
+    report('no-answer', { address: target.id, code, reason: message }, { follows, ...advice })
   },
 })
+
+const afterRemoval = [
+  'All nodes of the cluster answer, and a node was removed from it. If {address} {address|is its address|are those of removed nodes}, take {address|it|them} out of your configuration and of `--address`. Do not start a removed node again.',
+  'Otherwise, correct the {address|address|addresses}, or start the new {address|node|nodes}.',
+]
