@@ -23,10 +23,10 @@ const folderOrder = {
   'packages/maintenance': '* question upgrade can-i plan',
   'packages/node-settings': '* can-i read examine',
   'packages/reporters':
-    'reporter.ts screen * summary pretty sarif metrics metadata html trend manual markdown github.ts junit.ts nagios.ts ci.ts answers.ts formats.ts page.ts parts.ts',
+    'reporter.ts screen * summary pretty sarif metrics metadata html trend manual markdown diff.ts github.ts junit.ts nagios.ts ci.ts answers.ts formats.ts page.ts parts.ts',
   'packages/server':
     '* alerts fleet browser dashboard http watcher tasks.ts notices.ts grpc-health.ts serve.ts',
-  'packages/testkit': '* simulation traffic index.ts node.ts vitest.ts',
+  'packages/testkit': '* simulation traffic index.ts internal.ts node.ts vitest.ts',
   'packages/wire': 'gen metadata query views *',
   'plugins/consistency': '* checks',
   'plugins/health': '* checks',

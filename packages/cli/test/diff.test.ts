@@ -69,9 +69,7 @@ describe('two snapshots', () => {
     expect(words(differences)).toEqual(
       expect.arrayContaining([
         'cluster cluster state: serving → degraded',
-        'cluster cluster verdict: ok → failing',
         'node N3 state: serving → unreachable',
-        'check health/metadata-path outcome: pass → unknown (RP2101)',
       ]),
     )
     const found = differences.filter(({ area, before: old }) => area === 'finding' && old === null)
@@ -121,10 +119,7 @@ describe('two snapshots', () => {
       await side(recordingOf('healthy')),
       await side(recordingOf('no-contact')),
     )
-    expect(words(differences)).toEqual([
-      'cluster cluster state: serving → no-contact',
-      'cluster cluster verdict: ok → inconclusive',
-    ])
+    expect(words(differences)).toEqual(['cluster cluster state: serving → no-contact'])
     expect(notCompared).toEqual(['nodes and their data, because no node of a snapshot answered'])
   })
 

@@ -1,12 +1,10 @@
 export { type ComparedRun, compare } from './compare/compare.ts'
-export {
-  type Difference,
-  type DifferenceArea,
-  differenceText,
-  type DiffReport,
-} from './compare/difference.ts'
-export { changeText, type MetadataChange } from '@restate-preflight/core/host'
-export { diffContent, diffContents, type MetadataContents, nodesInContents } from './compare/metadata/diff.ts'
+export { type Change, type ChangeKind, type ChangeLine, describeChange, toRelease } from './compare/change.ts'
+export { readRegistry } from './compare/compare-registry.ts'
+export type { Difference, DiffReport } from './compare/difference.ts'
+export type { MetadataChange } from '@restate-preflight/core/host'
+export { compareContents } from './compare/metadata/describe-contents.ts'
+export { type MetadataContents, nodesInContents } from './compare/metadata/diff.ts'
 export type {
   MetadataDiffReport,
   MetadataGetReport,
@@ -45,7 +43,7 @@ export { hasOpenTargets, isAwaited, isIncomplete } from './report/gate.ts'
 export type * from './show-calls/calls-report.ts'
 export { type CallsInput, listCallIds, showCalls } from './show-calls/show-calls.ts'
 export type * from './calls/traffic-report.ts'
-export type { Grade } from './report/grade.ts'
+export { findLetter, type Grade } from './report/grade.ts'
 export type { HistoryEvent, HistoryEventKind, HistoryReport, HistoryRun } from './report/history-report.ts'
 export type { JudgedCheck } from './judge/judged-check.ts'
 export type { LogsReport } from './report/overview/logs.ts'
@@ -107,7 +105,6 @@ export type { Waiver, WaiverSet } from './waive/waiver.ts'
 export { unknownNodeText } from './unknown-node.ts'
 export { howOutageEnded } from './report/outages/ending.ts'
 export type { OutageReport } from './report/outages/outage-report.ts'
-export { namedPropertyText } from '@restate-preflight/core/host'
 export { comparedFacts, metadataEvents } from './compare/metadata/metadata-events.ts'
 export type { MetadataEvent } from './report/history-report.ts'
 export type { MetadataStoreReport } from './report/overview/index.ts'

@@ -128,3 +128,20 @@ describe('the history report', () => {
     expect(runs).toHaveLength(10)
   })
 })
+
+it('shows a finding as it was when it began, after it has spread to a new node', async () => {
+  await using history = await openHistory(join(folder, 'spread.db'))
+  const [found] = (await runAt(0, { cluster: clusterBuilder().down('N2') })).report.findings
+  for (const [minutes, ids] of [['N1'], ['N1', 'N3']].entries()) {
+    const run = await runAt(minutes, {})
+    const targets = ids.map((id) => ({ kind: 'node', id }) as const)
+    const findings = [{ ...found!, targets, summary: `no snapshots on ${ids.join(' and ')}` }]
+    await history.record({ ...run, report: { ...run.report, findings } })
+  }
+  const [recorded] = await history.clusters()
+  const { events } = await historyReport(history, recorded!, minute(0))
+  expect(events.map(({ since, value }) => [Date.parse(since) < minute(1), value])).toEqual([
+    [true, 'no snapshots on N1'],
+    [false, 'no snapshots on N1 and N3'],
+  ])
+})

@@ -1,64 +1,116 @@
 import { counted } from '@restate-preflight/core'
-import {
-  differenceText,
-  type Difference,
-  type DifferenceArea,
-  type DiffReport,
-} from '@restate-preflight/engine'
+import type { ChangeKind, ChangeLine, DiffReport } from '@restate-preflight/engine'
+import { eventText } from './history.ts'
+import { inline } from './markdown/escape.ts'
 import { namesOf } from './node-names.ts'
-import { hanging, wrap } from './screen/layout.ts'
-import { joinBlocks, pageOf, type Block, type Page } from './screen/page.ts'
+import { hanging, padEnd, wrap } from './screen/layout.ts'
+import { joinBlocks, pageOf } from './screen/page.ts'
 import { printable } from './printable.ts'
 import type { ReporterOptions } from './reporter.ts'
+import { timeOf } from './time-of.ts'
 
-/** The differences for people: by area, with one line each. */
-export const diffPretty = (original: DiffReport, options: ReporterOptions = {}): string => {
-  const page = pageOf(options)
-  const { style, width } = page
+interface DiffOptions extends ReporterOptions {
+  /** Shows only the first lines of each section, so that a week fits on a screen. Default false. */
+  readonly isBrief?: boolean
+}
+
+/** The changes for people, with one line for each event. */
+export const diffPretty = (original: DiffReport, options: DiffOptions = {}): string => {
+  const { style, width } = pageOf(options)
   const report = printable(original)
-  const { before, after, nodes, differences, omitted, notCompared } = report
+  const sections = listSections(report, options)
+  const indent = Math.max(...sections.map(([title]) => title.length)) + 2
   return joinBlocks([
-    otherCluster(report, page),
-    [
-      ...hanging(`${style.strong('from')} `, wrap(before.name, width - 5)),
-      ...hanging(`${style.strong('to')}   `, wrap(after.name, width - 5)),
-    ],
-    ...[...Map.groupBy(differences, ({ area }) => area)].map(([area, own]) => [
-      style.strong(titles[area]),
-      ...own.flatMap((difference) =>
-        hanging(`  ${glyphOf(difference)} `, wrap(differenceText(difference, namesOf(nodes)), width - 4)),
+    listWarnings(report).flatMap((text) => hanging(`${style.warning('!')} `, wrap(text, width - 2))),
+    sections.flatMap(([title, lines]) =>
+      hanging(
+        style.strong(padEnd(title, indent)),
+        lines.flatMap((text) =>
+          wrap(text, width - indent - 2).map((line, index) => (index === 0 ? line : `  ${line}`)),
+        ),
       ),
-    ]),
-    omitted === 0 ? [] : [`and ${omitted} more`],
-    notCompared.flatMap((what) => hanging('? ', wrap(`not compared: ${what}`, width - 2))),
-    [
-      style.faint(
-        differences.length === 0 ? 'no differences' : counted(differences.length + omitted, 'difference'),
-      ),
-    ],
+    ),
+    listNotes(report).flatMap((text) => wrap(text, width).map(style.faint)),
   ])
 }
 
-const titles: Readonly<Record<DifferenceArea, string>> = {
-  setting: 'settings',
-  cluster: 'cluster',
-  node: 'nodes',
-  partition: 'partitions',
-  log: 'logs',
-  'metadata-key': 'metadata',
-  check: 'checks',
-  finding: 'findings',
+/** The same as a list, for a chat or an issue. */
+export const diffMarkdown = (original: DiffReport, options: DiffOptions = {}): string => {
+  const report = printable(original)
+  const items = listSections(report, options).map(([title, lines]) =>
+    lines.length === 1
+      ? `- **${title}:** ${lines.map(inline).join()}`
+      : [`- **${title}:**`, ...lines.map((line) => `  - ${inline(line)}`)].join('\n'),
+  )
+  const blocks = [
+    `### ${inline(`Changes of ${report.after.cluster.name ?? 'the cluster'}`)}`,
+    ...listWarnings(report).map(inline),
+    items.join('\n'),
+    ...listNotes(report).map(inline),
+  ]
+  return `${blocks.join('\n\n')}\n`
 }
+
+type Section = readonly [title: string, lines: readonly string[]]
+
+const titles: readonly (readonly [title: string, kinds: readonly ChangeKind[]])[] = [
+  ['Cluster', ['cluster']],
+  ['Releases', ['release']],
+  ['Upgrades', ['version']],
+  ['Nodes', ['node', 'restart']],
+  ['Findings', ['finding']],
+  ['Settings', ['metadata', 'tool']],
+]
+
+const maxBriefLines = 3
+
+const listSections = (report: DiffReport, { isBrief = false }: DiffOptions): readonly Section[] => {
+  const { before, after, lines, outages, nodes } = report
+  const ofOutages = (outages ?? [])
+    .toSorted(
+      (a, b) =>
+        Date.parse(b.lastSeenAt) - Date.parse(b.since) - (Date.parse(a.lastSeenAt) - Date.parse(a.since)),
+    )
+    .map((event) => `${timeOf(event.since)}: ${eventText(event, event.lastSeenAt, namesOf(nodes))}`)
+  const sections: readonly Section[] = [
+    ['From', [before.name]],
+    ['To', [after.name]],
+    ['Grade', [`${before.grade ?? 'none'} → ${after.grade ?? 'none'}`]],
+    ['Outages', outages?.length === 0 ? ['none recorded'] : ofOutages],
+    ...titles.map(([title, kinds]): Section => [
+      title,
+      lines.filter(({ kind }) => kinds.includes(kind)).map(writeLine),
+    ]),
+  ]
+  return sections
+    .filter(([, own]) => own.length > 0)
+    .map(([title, own]) => [title, isBrief && own.length > maxBriefLines ? shorten(own) : own])
+}
+
+const shorten = (lines: readonly string[]): readonly string[] => [
+  ...lines.slice(0, maxBriefLines - 1),
+  `… and ${lines.length - maxBriefLines + 1} more (-v lists them)`,
+]
+
+const writeLine = ({ kind, outcome, text }: ChangeLine): string =>
+  kind === 'finding' ? `${outcome}: ${text}` : text
 
 /** Between two different clusters, nearly everything differs, so the differences are not useful. */
-const otherCluster = ({ sameCluster, before, after }: DiffReport, { style, width }: Page): Block => {
-  if (sameCluster !== false) return []
-  const text = `These are different clusters: ${clusterText(before)} and ${clusterText(after)}.`
-  return hanging(`${style.warning('!')} `, wrap(text, width - 2))
-}
+const listWarnings = ({ sameCluster, before, after }: DiffReport): readonly string[] =>
+  sameCluster === false
+    ? [`These are different clusters: ${nameCluster(before)} and ${nameCluster(after)}.`]
+    : []
 
-const clusterText = ({ cluster: { name, fingerprint } }: DiffReport['before']): string =>
+const nameCluster = ({ cluster: { name, fingerprint } }: DiffReport['before']): string =>
   `${name ?? 'unnamed'} (fingerprint ${fingerprint})`
 
-const glyphOf = ({ before, after }: Difference): string =>
-  before === null ? '+' : after === null ? '-' : '~'
+const listNotes = ({ lines, omitted, routineChanges, notCompared }: DiffReport): readonly string[] => [
+  ...(lines.length === 0 ? ['There are no differences.'] : []),
+  ...(omitted === 0 ? [] : [`${counted(omitted, 'further difference')} cannot be listed.`]),
+  ...(routineChanges === 0
+    ? []
+    : [
+        `Not listed: ${counted(routineChanges, 'routine change')}, such as new log segments and leader epochs.`,
+      ]),
+  ...notCompared.map((what) => `Not compared: ${what}.`),
+]

@@ -1,11 +1,13 @@
-import { agree, type ClusterState, counted, list, type NameOf, type NodeState } from '@restate-preflight/core'
+import { type ClusterState, counted, type NameOf, type NodeState } from '@restate-preflight/core'
 import { elapsed } from '@restate-preflight/core/host'
-import type {
-  HistoryEvent,
-  HistoryEventKind,
-  HistoryReport,
-  HistoryRun,
-  RegistrationReport,
+import {
+  describeChange,
+  type HistoryEvent,
+  type HistoryEventKind,
+  type HistoryReport,
+  type HistoryRun,
+  type RegistrationReport,
+  toRelease,
 } from '@restate-preflight/engine'
 import { namesOf } from './node-names.ts'
 import { decisionWords, verdictGlyphs } from './phrases.ts'
@@ -109,12 +111,10 @@ const sentences: Readonly<Record<HistoryEventKind, Sentence>> = {
   cluster: (event, now) => `the cluster ${wasFor(event, now, clusterWords[event.value as ClusterState])}`,
   node: (event, now, name) =>
     `${name(event.node ?? '')} ${wasFor(event, now, nodeWords[event.value as NodeState])}`,
-  process: ({ node, value, before }, _, name) => {
-    const count = Number(value) - Number(before)
-    return `${name(node ?? '')} restarted${count > 1 ? ` ${count} times` : ''}`
-  },
-  version: ({ node, value, before }, _, name) =>
-    `${name(node ?? '')} changed from version ${before} to ${value}`,
+  process: ({ node, value: after, before }, _, name) =>
+    describeChange({ subject: name(node ?? ''), what: 'generation', before, after }),
+  version: ({ node, value: after, before }, _, name) =>
+    describeChange({ subject: name(node ?? ''), what: 'Restate', before, after }),
   'metadata-leader': ({ value, before }, _, name) =>
     `the leader of the metadata store moved from ${name(before ?? '')} to ${name(value)}`,
   fingerprint: ({ value, before }) =>
@@ -127,21 +127,8 @@ const sentences: Readonly<Record<HistoryEventKind, Sentence>> = {
 }
 
 /** `revision 8 of Cart was registered (dp_14Ls)`. */
-export const registrationText = ({
-  deployment,
-  count,
-  services,
-}: Omit<RegistrationReport, 'registeredAt'>): string => {
-  const named = services
-    .slice(0, maxServices)
-    .map(({ name, revision }) => (revision === null ? name : `revision ${revision} of ${name}`))
-  const rest = count > named.length ? [counted(count - named.length, 'more service')] : []
-  return count === 0
-    ? `${deployment} was registered`
-    : `${list([...named, ...rest])} ${agree(count, 'was', 'were')} registered (${deployment})`
-}
-
-const maxServices = 3
+export const registrationText = (registration: Omit<RegistrationReport, 'registeredAt'>): string =>
+  describeChange(toRelease(registration))
 
 const withDuration = (event: HistoryEvent, now: string): string =>
   `${event.value} (${event.until === null ? 'ongoing' : durationOf(event, now)})`

@@ -1,6 +1,6 @@
 import { compare, type ComparedRun, type Report } from '@restate-preflight/engine'
 import { describe, expect, it } from 'vitest'
-import { diffPretty } from '../src/index.ts'
+import { diffMarkdown, diffPretty } from '../src/index.ts'
 import { scenarios } from './scenarios.ts'
 
 const report = (name: string): Report => {
@@ -37,4 +37,14 @@ describe.each(Object.entries(diffs))('the difference %s', (name, diff) => {
     expect(text.split('\n').filter((line) => line.length > width)).toEqual([])
     await expect(text).toMatchFileSnapshot(`./golden/diff/${name}.${width}.txt`)
   })
+})
+
+it('keeps the text of a finding as text in Markdown', async () => {
+  const hostile = (built: Report): Report => ({
+    ...built,
+    findings: built.findings.map((finding) => ({ ...finding, summary: `<b>${finding.summary}</b> [a](b)` })),
+  })
+  const text = diffMarkdown(compare(side('healthy'), side('node-down', hostile)))
+  expect(text).not.toMatch(/(?<!\\)(?:<b>|\[a\]\()/)
+  await expect(text).toMatchFileSnapshot('./golden/diff/node-down.md')
 })

@@ -195,6 +195,8 @@ export const diff: MetadataDiffReport = {
       what: 'version',
       before: '12',
       after: '11',
+      kind: 'routine',
+      text: 'nodes_config: version 12 → 11',
     },
     {
       key: 'nodes_config',
@@ -202,6 +204,8 @@ export const diff: MetadataDiffReport = {
       what: 'storage state',
       before: 'data-loss',
       after: 'read-write',
+      kind: 'metadata',
+      text: 'n3 (N3): storage state data-loss → read-write',
     },
     {
       key: 'nodes_config',
@@ -209,6 +213,8 @@ export const diff: MetadataDiffReport = {
       what: 'node',
       before: 'n4 (N4:1) at http://10.0.0.4:5122/',
       after: null,
+      kind: 'node',
+      text: 'N4 left the cluster',
     },
     {
       key: 'partition_table',
@@ -216,6 +222,8 @@ export const diff: MetadataDiffReport = {
       what: 'range end',
       before: '9223372036854775807',
       after: '9000000000000000000',
+      kind: 'metadata',
+      text: 'partition 4: range end 9223372036854775807 → 9000000000000000000',
     },
     {
       key: 'partition_table',
@@ -223,6 +231,8 @@ export const diff: MetadataDiffReport = {
       what: 'partition',
       before: null,
       after: '1 to 2, log 5',
+      kind: 'metadata',
+      text: 'partition 5 added: 1 to 2, log 5',
     },
   ],
   unread: [{ key: 'schema_registry', place: 'the cache of n3 (N3)', error: silent }],

@@ -1,4 +1,11 @@
-import { compare, type ComparedRun, type Report } from '@restate-preflight/engine'
+import { facts, nodeNames } from '@restate-preflight/core'
+import {
+  compare,
+  compareContents,
+  type ComparedRun,
+  contentsOfSnapshot,
+  type Report,
+} from '@restate-preflight/engine'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import {
@@ -19,6 +26,16 @@ const { nodes } = swapped().cluster
 const metadataNodes = nodes.map(({ id, name, address }) => ({ key: id, name, address }))
 
 const side = (name: string, report: Report): ComparedRun => ({ name, kind: 'report', report, contents: null })
+
+const withStorage = (storageState: 'read-write' | 'data-loss') =>
+  contentsOfSnapshot(
+    clusterBuilder({ names })
+      .change(facts.nodesConfiguration, (known) => ({
+        ...known,
+        nodes: known.nodes.map((node) => (node.id === 2 ? { ...node, storageState } : node)),
+      }))
+      .build(),
+  )
 
 /** Everything about a cluster in which N2 is called n1, and N1 is called n2. */
 const pages: Readonly<Record<string, string>> = {
@@ -46,7 +63,11 @@ const pages: Readonly<Record<string, string>> = {
     ...diff,
     after: 'the store',
     nodes: metadataNodes,
-    changes: [{ ...diff.changes[1]!, subject: { kind: 'node', id: 'N2' } }],
+    changes: compareContents(
+      { contents: withStorage('read-write') },
+      { contents: withStorage('data-loss') },
+      nodeNames(metadataNodes),
+    ),
     unread: [],
   }),
   'metadata list': metadataListPretty({

@@ -1,29 +1,23 @@
 import { schedulesOf } from '@restate-preflight/config'
+import type { Report } from '@restate-preflight/engine'
+import { listAuditChanges } from '@restate-preflight/history'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { expect, it, vi } from 'vitest'
 import { failing, reportOf, waiverOf } from '../test/reports.ts'
 import { eventually, explain, settings, started, watchedClusterOf, workplace } from '../test/serving.ts'
-import { changesBetween } from '@restate-preflight/reporters/page'
 
 const finding = 'n3 (N3) does not answer'
 
+const listChanges = (before: Report, after: Report) => listAuditChanges(workplace().history, before, after)
+
 it('lists a new finding, and what has changed in the cluster', async () => {
   const [well, broken] = [await reportOf('shop'), await reportOf('shop', failing())]
-  expect(changesBetween(well, broken).slice(0, 3)).toEqual([
+  expect((await listChanges(well, broken)).slice(0, 3)).toEqual([
     { kind: 'new', text: finding },
     { kind: 'changed', text: expect.stringContaining('serving → degraded') },
     { kind: 'changed', text: 'n3 (N3): state serving → unreachable' },
   ])
-  expect(changesBetween(broken, await reportOf('shop', failing()))).toEqual([])
-})
-
-it('lists the changes of the metadata', async () => {
-  const report = await reportOf('shop')
-  const text = 'Cart: idempotency retention 1d → 3d'
-  const store = { nodes: [], changes: { listed: [{ at: report.run.endedAt, text }], omitted: 0 } }
-  expect(changesBetween(report, { ...report, cluster: { ...report.cluster, store } })).toEqual([
-    { kind: 'changed', text },
-  ])
+  expect(await listChanges(broken, await reportOf('shop', failing()))).toEqual([])
 })
 
 it.each([
@@ -35,7 +29,7 @@ it.each([
     await reportOf('shop', failing()),
     await reportOf('shop', cluster, undefined, input),
   ]
-  expect(changesBetween(before, after)).toContainEqual({ kind, text: finding })
+  expect(await listChanges(before, after)).toContainEqual({ kind, text: finding })
 })
 
 it(

@@ -1,7 +1,6 @@
 import type { Rhythm } from '@restate-preflight/config'
 import type { AuditChange, Report } from '@restate-preflight/engine'
-import type { History, RecordedRun } from '@restate-preflight/history'
-import { changesBetween } from '@restate-preflight/reporters/page'
+import { type History, listAuditChanges, type RecordedRun } from '@restate-preflight/history'
 import type { LiveCluster } from './live.ts'
 import type { Schedule } from './setup.ts'
 import { recordedOf } from './timeline.ts'
@@ -64,5 +63,5 @@ export const auditPastOf = async (history: History, name: string, report: Report
   const runs = recorded === undefined ? [] : await history.runs(recorded.id, query)
   // A damaged report must not hide the others.
   const before = runs[0] === undefined ? null : await history.report(runs[0].id).catch(() => null)
-  return { runs, changes: before && changesBetween(before, report) }
+  return { runs, changes: before && (await listAuditChanges(history, before, report)) }
 }

@@ -1,7 +1,8 @@
 import { parseAddresses, parseAdminUrl } from '@restate-preflight/cluster'
 import { preflight, PreflightError } from '@restate-preflight/core'
-import { nearestWord, type Settings } from '@restate-preflight/config'
+import { nearestWord, parsePeriod, readInstant, type Settings } from '@restate-preflight/config'
 import type {
+  DiffReport,
   ForecastReport,
   HistoryReport,
   HistoryRun,
@@ -9,6 +10,8 @@ import type {
   TrendReport,
 } from '@restate-preflight/engine'
 import {
+  comparePeriod,
+  compareRuns,
   forecastReport,
   type History,
   type HistoryPage,
@@ -126,6 +129,36 @@ const unknownMetric = (id: string): PreflightError => {
 export const recordedForecasts = async (settings: Settings): Promise<ForecastReport> => {
   await using history = await openRecorded(settings)
   return await forecastReport(history, await recordedCluster(history, settings), settings.diskCapacityBytes)
+}
+
+/**
+ * What has changed between two runs, or since a time if there is no `after`.
+ * @throws PreflightError RP1007 for an invalid time, or RP1221 to RP1224.
+ */
+export const recordedDiff = async (
+  settings: Settings,
+  before: string,
+  after: string | undefined,
+): Promise<DiffReport> => {
+  const from = after === undefined ? parseStart(before) : 0
+  await using history = await openRecorded(settings)
+  if (after === undefined) return await comparePeriod(history, await recordedCluster(history, settings), from)
+  return await compareRuns(
+    history,
+    await recordedReport(history, before),
+    await recordedReport(history, after),
+  )
+}
+
+const parseStart = (text: string): number => {
+  const periodMs = parsePeriod(text)
+  if (periodMs !== null) return Date.now() - periodMs
+  const time = readInstant(text)
+  if (time.ok) return Date.parse(time.value)
+  throw new PreflightError(
+    'RP1007',
+    `Invalid time: "${text}". Use a value such as 7d or 2026-12-24T18:00Z, or give the IDs of two runs.`,
+  )
 }
 
 /**

@@ -13,6 +13,7 @@ import {
   type HistoryOptions,
   historyReader,
   type HistoryReader,
+  listAuditChanges,
   type RecordedCluster,
   type WatchedRun,
   withRecordedHistory,
@@ -87,8 +88,8 @@ const withChanges = async (report: Report, history: History, { id }: RecordedClu
   })
   const before = last === undefined ? null : await history.report(last.id)
   if (before === null) return report
-  const { changesBetween } = await import('@restate-preflight/reporters')
-  return { ...report, changes: { since: before.run.endedAt, listed: changesBetween(before, report) } }
+  const listed = await listAuditChanges(history, before, report)
+  return { ...report, changes: { since: before.run.endedAt, listed } }
 }
 
 /** Records a run in a history that stays open. */

@@ -1,49 +1,58 @@
-import { agree, type NameOf, nodeNames } from '@restate-preflight/core'
-import { diffContents, type MetadataContents } from './metadata/diff.ts'
+import { agree, nodeNames } from '@restate-preflight/core'
 import { isNumberedAddress, isTokenAddress, withoutTokens } from '../redact/tokens.ts'
 import { reportSchemaVersion, type Report } from '../report/report.ts'
-import { compareReports } from './compare-reports.ts'
-import { differenceAreas, type ComparedSide, type Difference, type DiffReport } from './difference.ts'
+import { type Change, countRoutine, rankChanges, toLines } from './change.ts'
+import { type ComparedState, compareStates } from './compare-states.ts'
+import type { ComparedSide, DiffReport } from './difference.ts'
 
 /** One side of a comparison. */
-export interface ComparedRun {
+export interface ComparedRun extends ComparedState {
   readonly name: string
   readonly kind: ComparedSide['kind']
   readonly report: Report
-  /** The contents of the metadata store; null for a report, which does not contain them. */
-  readonly contents: MetadataContents | null
 }
 
 /** Further differences are counted, not listed. */
 const maxDifferences = 1000
 
-/**
- * Compares two states of a cluster: its lifecycle, nodes, partitions, logs, check results and findings. Times, ages and costs always
- * differ and are ignored.
- */
-export const compare = (before: ComparedRun, after: ComparedRun): DiffReport => {
+/** The report of `diff` and `history diff`. `recorded` are the changes that a history has between the two runs. */
+export const compare = (
+  before: ComparedRun,
+  after: ComparedRun,
+  recorded?: readonly Change[],
+): DiffReport => {
   const named = namesAreComparable(before.report, after.report)
-  const hasMetadata = before.contents !== null && after.contents !== null
   const nodes = named ? nodesOf(before, after) : []
   const nameOf = nodeNames(nodes.map(({ id, name }) => ({ key: id, name })))
-  const reported = compareReports(before.report, after.report, { named, hasMetadata, nameOf })
   const silent = [before, after].filter(isSilent)
-  const differences = [...reported, ...metadataDifferences(before, after, nameOf)]
-    .filter((difference) => named || !isOnlyNaming(difference))
-    .filter(({ area, what }) => silent.length === 0 || (area === 'cluster' && knownWithoutNodes.has(what)))
-    .toSorted((a, b) => rankOf(a) - rankOf(b))
+  const changes = compareStates(before, after, { nameOf, recorded })
+    .filter((change) => named || !isOnlyNaming(change))
+    .filter(
+      (change) => silent.length === 0 || change.kind === 'cluster' || recorded?.includes(change) === true,
+    )
+  const all = rankChanges(changes)
+  const listed = all.slice(0, maxDifferences)
   return {
     schemaVersion: reportSchemaVersion,
     before: sideOf(before),
     after: sideOf(after),
     sameCluster: sameCluster(before.report, after.report),
     nodes,
-    differences: differences.slice(0, maxDifferences),
-    omitted: Math.max(differences.length - maxDifferences, 0),
+    differences: listed.map(({ kind, area, id, what, before: old, after: now }) => ({
+      kind,
+      area,
+      id,
+      what,
+      before: old,
+      after: now,
+    })),
+    lines: toLines(listed),
+    routineChanges: countRoutine(changes),
+    omitted: all.length - listed.length,
     notCompared: [
       ...(named ? [] : ['names and addresses, because they were replaced differently in the captures']),
       ...silent.map(({ name }) => `nodes and their data, because no node of ${name} answered`),
-      ...(silent.length > 0 ? [] : withoutMetadata(before, after)),
+      ...(silent.length > 0 || recorded !== undefined ? [] : withoutMetadata(before, after)),
     ],
   }
 }
@@ -60,11 +69,8 @@ const nodesOf = (...sides: readonly ComparedRun[]): DiffReport['nodes'] => [
 /** If no node answers, missing items are unknown, not removed. */
 const isSilent = ({ report: { cluster } }: ComparedRun): boolean => cluster.lifecycle.state === 'no-contact'
 
-/** Properties that are known even if no node answers. */
-const knownWithoutNodes: ReadonlySet<string> = new Set(['state', 'verdict'])
-
 const withoutMetadata = (...sides: readonly ComparedRun[]): readonly string[] => {
-  const without = sides.filter(({ contents }) => contents === null).map(({ name }) => name)
+  const without = sides.filter(({ contents }) => contents == null).map(({ name }) => name)
   return without.length === 0
     ? []
     : [
@@ -72,30 +78,11 @@ const withoutMetadata = (...sides: readonly ComparedRun[]): readonly string[] =>
       ]
 }
 
-const rankOf = ({ area }: Difference): number => differenceAreas.indexOf(area)
-
-const metadataDifferences = (
-  before: ComparedRun,
-  after: ComparedRun,
-  nameOf: NameOf,
-): readonly Difference[] => {
-  if (before.contents === null || after.contents === null) return []
-  return diffContents(before.contents, after.contents, nameOf).map(
-    ({ subject, what, before: old, after: now }) => ({
-      area: subject.kind,
-      id: subject.id,
-      what,
-      before: old,
-      after: now,
-    }),
-  )
-}
-
 /** Properties whose values are redacted. */
 const namingProperties: ReadonlySet<string> = new Set(['name', 'name lookup', 'address', 'location'])
 
 /** Whether redaction alone could explain the difference. */
-const isOnlyNaming = ({ what, before, after }: Difference): boolean =>
+const isOnlyNaming = ({ what, before, after }: Change): boolean =>
   namingProperties.has(what) ||
   (before !== null && after !== null && withoutTokens(before) === withoutTokens(after))
 
@@ -121,6 +108,7 @@ const sideOf = ({ name, kind, report }: ComparedRun): ComparedSide => ({
   takenAt: report.run.startedAt,
   cluster: { name: report.cluster.name, fingerprint: report.cluster.fingerprint },
   verdict: report.verdict,
+  grade: report.grade.letter,
 })
 
 const sameCluster = (before: Report, after: Report): boolean | null => {

@@ -1,26 +1,18 @@
 import type { ReportSchemaVersion } from '../report/report.ts'
-import { propertyText } from '@restate-preflight/core/host'
-import type { NameOf } from '@restate-preflight/core'
 import type { Instant } from '@restate-preflight/core/model'
+import type { Letter } from '../report/grade.ts'
+import type { HistoryEvent } from '../report/history-report.ts'
+import type { ChangeKind, ChangeLine } from './change.ts'
 
-/** What a difference is about, in the order of the report. */
-export const differenceAreas = [
-  'setting',
-  'cluster',
-  'node',
-  'partition',
-  'log',
-  'metadata-key',
-  'check',
-  'finding',
-] as const
-/** What a difference is about; the order of `differenceAreas` is that of the report. */
-export type DifferenceArea = (typeof differenceAreas)[number]
+/** What a difference is about. `setting` is one of the run, and `service` also stands for deployments and handlers. */
+export type DifferenceArea =
+  'setting' | 'cluster' | 'node' | 'partition' | 'log' | 'metadata-key' | 'service' | 'finding'
 
 /** One difference. */
 export interface Difference {
+  readonly kind: ChangeKind
   readonly area: DifferenceArea
-  /** `cluster`, `N3`, a partition, a log, a metadata key, a check ID or the fingerprint of a finding. */
+  /** `cluster`, `N3`, a partition, a log, a metadata key, a deployment, a service or the fingerprint of a finding. */
   readonly id: string
   /** The property, for example `state`, `storage state` or `segment 3`; for a finding, its title. */
   readonly what: string
@@ -38,6 +30,8 @@ export interface ComparedSide {
   readonly takenAt: Instant
   readonly cluster: { readonly name: string | null; readonly fingerprint: string | null }
   readonly verdict: string
+  /** Null if the run has no grade. */
+  readonly grade: Letter | null
 }
 
 /** The differences between two reports, snapshots or clusters. Within a major version, fields are only added. */
@@ -49,23 +43,16 @@ export interface DiffReport {
   readonly sameCluster: boolean | null
   /** The nodes of both sides with their latest names; empty if the names cannot be compared. */
   readonly nodes: readonly { readonly id: string; readonly name: string | null; readonly address: string }[]
-  /** At most 1000. */
+  /** At most 1000, the most important first. */
   readonly differences: readonly Difference[]
+  /** The same for people, with one line for each event. */
+  readonly lines: readonly ChangeLine[]
+  /** Number of changes that Restate makes on its own, such as new log segments and leader epochs. They are not listed. */
+  readonly routineChanges: number
+  /** The outages that the runs in between have recorded. Only `history diff` sets it. */
+  readonly outages?: readonly HistoryEvent[]
   /** Number of differences that are not listed. */
   readonly omitted: number
   /** What was not compared, and why. */
   readonly notCompared: readonly string[]
-}
-
-/** `n1 (N3): state serving → unreachable`; for a finding `new: Node is down: N3 (high)`. */
-export const differenceText = (difference: Difference, nameOf: NameOf): string => {
-  const { area, id, what, before, after } = difference
-  if (area === 'finding') return findingText(difference)
-  return propertyText({ kind: area, id }, [what, before, after], nameOf)
-}
-
-const findingText = ({ what, before, after }: Difference): string => {
-  if (before === null) return `new: ${what} (${after})`
-  if (after === null) return `gone: ${what} (was ${before})`
-  return `changed: ${what} (${before} → ${after})`
 }

@@ -44,10 +44,11 @@ export const follow = (around: readonly Period[], report: Report, neighbors: Nei
   return { saved, deleted }
 }
 
-/** The label of the peak, or else the latest one. Once a service has a later deployment, runs no longer show which revision this one was. */
+/** The label of the peak, or else the latest one. A finding and a deployment keep their first, because a later one would describe a later time. */
 const descriptionOf = (period: Period, { label, magnitude }: SubjectState): Partial<Period> => {
   const isSmaller = period.label !== '' && (magnitude ?? 0) < (period.magnitude ?? 0)
-  if (period.kind === 'deployment' || label === '' || isSmaller) return {}
+  const isFixed = period.kind === 'deployment' || (period.kind === 'finding' && period.label !== '')
+  if (isFixed || label === '' || isSmaller) return {}
   return magnitude === undefined ? { label } : { label, magnitude }
 }
 

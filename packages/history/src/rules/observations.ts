@@ -38,7 +38,6 @@ export const observationsOf = (report: Report): readonly SubjectState[] => {
               subject,
               value: '',
               label: isCounted(finding) && !namesOutage(finding, report) ? finding.summary : '',
-              magnitude: finding.magnitude,
             }) as const,
         ),
       ),

@@ -30,6 +30,6 @@ export interface SubjectState {
   readonly value: string
   /** The name of the cluster or node, or the title of an outage or of a finding that counts and adds to the outages. Empty if there is none. */
   readonly label: string
-  /** The size of a finding or an outage, if it has one. */
+  /** The size of an outage. */
   readonly magnitude?: number
 }

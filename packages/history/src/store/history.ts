@@ -116,6 +116,8 @@ export interface RunsQuery {
   readonly before?: number | undefined
   /** Only the runs of this profile that still have their report. */
   readonly reportsOf?: string
+  /** Default false. */
+  readonly isEarliestFirst?: boolean
   readonly limit: number
 }
 

@@ -80,7 +80,7 @@ export const basesOf = (db: Queries, cluster: number) =>
 export const listRuns = (
   db: Queries,
   cluster: number,
-  { from, before = Infinity, reportsOf, limit }: RunsQuery,
+  { from, before = Infinity, reportsOf, isEarliestFirst, limit }: RunsQuery,
   until: number,
 ): Promise<readonly RecordedRun[]> =>
   db
@@ -92,7 +92,7 @@ export const listRuns = (
     .$if(reportsOf !== undefined, (runs) =>
       runs.where('profile', '=', reportsOf ?? '').where('report', 'is not', null),
     )
-    .orderBy('at', 'desc')
+    .orderBy('at', isEarliestFirst === true ? 'asc' : 'desc')
     .limit(limit)
     .execute()
 

@@ -1,9 +1,9 @@
 import { instantOf } from '@restate-preflight/core/host'
 import {
+  describeChange,
   type HistoryEvent,
   type HistoryEventKind,
   type MetadataEvent,
-  namedPropertyText,
 } from '@restate-preflight/engine'
 import { registrationIn } from '../rules/call-observations.ts'
 import type { Period, PeriodKind } from '../rules/period.ts'
@@ -42,7 +42,7 @@ export const eventsOf = (periods: readonly Period[], from: number): readonly Tim
       events.push({ ...eventOf(kind, period, value), before: before.value })
     }
   }
-  return [...mergedFindings(events), ...registrationsIn(periods, from)].toSorted(
+  return [...mergedFindings(dropRestartsOfUpgrades(events)), ...registrationsIn(periods, from)].toSorted(
     (a, b) => Date.parse(a.since) - Date.parse(b.since),
   )
 }
@@ -72,8 +72,7 @@ export const registrationsIn = (periods: readonly Period[], from: number): reado
 export const changeIn = (period: Period): readonly TimedEvent[] => {
   const change = parsed<MetadataEvent>(period.label)
   if (change === null) return []
-  const title = namedPropertyText(change.subject, [change.what, change.before, change.after])
-  return [{ ...eventOf('metadata', period, title), node: null, change }]
+  return [{ ...eventOf('metadata', period, describeChange(change)), node: null, change }]
 }
 
 /** The keys of the outages that a state of the cluster already names. */
@@ -115,6 +114,26 @@ const eventOf = (kind: HistoryEventKind, period: Period, value: string): TimedEv
 const nodeOf = ({ kind, subject }: Period): string | null => {
   if (kind === 'finding') return / (N\d+)$/.exec(subject)?.[1] ?? null
   return subject === '' || kind === 'outage' || kind === 'deployment' ? null : subject
+}
+
+/** An upgrade includes one restart. */
+const dropRestartsOfUpgrades = (events: readonly TimedEvent[]): readonly TimedEvent[] => {
+  const upgrades = new Set(
+    events.filter(({ kind }) => kind === 'version').map(({ node, since }) => `${node} ${since}`),
+  )
+  return events.filter(
+    ({ kind, node, since, value, before }) =>
+      kind !== 'process' || !upgrades.has(`${node} ${since}`) || Number(value) - Number(before) > 1,
+  )
+}
+
+/** Whether a change of the metadata is also an event of another kind. Earlier versions recorded the parts of a release one by one. */
+export const hasOwnEvent = ({ change }: TimedEvent): boolean => {
+  if (change === undefined) return false
+  const { what, before } = change
+  if (['release', 'revision', 'Restate'].includes(what)) return true
+  if (what === 'generation') return Number(change.after) > Number(before)
+  return before === null && (what === 'deployment' || what === 'service')
 }
 
 /** A finding about several nodes has a period for each of them. */

@@ -3,7 +3,7 @@ import { instantOf } from '@restate-preflight/core/host'
 import { type HistoryReport, reportSchemaVersion } from '@restate-preflight/engine'
 import type { History, RecordedCluster } from '../store/history.ts'
 import type { Period } from '../rules/period.ts'
-import { type TimedEvent, eventsOf } from './events.ts'
+import { type TimedEvent, eventsOf, hasOwnEvent } from './events.ts'
 import { nameIn } from './names.ts'
 
 const maxEvents = 100
@@ -29,8 +29,7 @@ export const historyReport = async (
   const periods = await history.periods(cluster.id, { from })
   const all = eventsOf(periods, Math.max(from, cluster.firstRunAt)).filter(
     (event) =>
-      Date.parse(event.since) < before &&
-      (onlyMetadata ? event.kind === 'metadata' : !isPartOfRegistration(event)),
+      Date.parse(event.since) < before && (onlyMetadata ? event.kind === 'metadata' : !hasOwnEvent(event)),
   )
   const events = lastOf(all, limit ?? maxEvents)
   const runsAt = await history.runsAt(
@@ -58,11 +57,6 @@ export const historyReport = async (
     hasEarlierRuns: runs.length > runCount,
   }
 }
-
-/** Among all events, a registration has one of its own. */
-const isPartOfRegistration = ({ change }: TimedEvent): boolean =>
-  change?.key === 'schema_registry' &&
-  (change.what === 'revision' || (change.before === null && ['deployment', 'service'].includes(change.what)))
 
 /** The events of one run stay together, because the next page starts before their time. */
 const lastOf = (events: readonly TimedEvent[], count: number): readonly TimedEvent[] => {

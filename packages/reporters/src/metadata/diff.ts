@@ -1,5 +1,5 @@
-import { changeText, type MetadataChange, type MetadataDiffReport } from '@restate-preflight/engine'
-import { counted, type NameOf, nodeNames } from '@restate-preflight/core'
+import type { MetadataChange, MetadataDiffReport } from '@restate-preflight/engine'
+import { counted } from '@restate-preflight/core'
 import { hanging, wrap, wrapParts } from '../screen/layout.ts'
 import { joinBlocks, pageOf } from '../screen/page.ts'
 import { printable } from '../printable.ts'
@@ -10,7 +10,7 @@ import { readErrorLines, summaryParts } from './get.ts'
 export const metadataDiffPretty = (original: MetadataDiffReport, options: ReporterOptions = {}): string => {
   const page = pageOf(options)
   const { style, width } = page
-  const { before, after, nodes, keys, changes, compressed = [], unread } = printable(original)
+  const { before, after, keys, changes, compressed = [], unread } = printable(original)
   const byKey = Map.groupBy(changes, ({ key }) => key)
   const errors = new Map(unread.map(({ error }) => [error.code, error]))
   const equal = keys.length - byKey.size
@@ -20,7 +20,7 @@ export const metadataDiffPretty = (original: MetadataDiffReport, options: Report
     ),
     ...[...byKey].map(([key, own]) => [
       style.strong(key),
-      ...own.flatMap((change) => changeLines(change, width, nodeNames(nodes))),
+      ...own.flatMap((change) => hanging(`  ${glyphOf(change)} `, wrap(change.text, width - 4))),
     ]),
     ...compressed.map((one) => [
       ...wrap(`${one.key} is compressed, so its content was not compared.`, width),
@@ -46,6 +46,3 @@ export const metadataDiffPretty = (original: MetadataDiffReport, options: Report
 
 const glyphOf = ({ before, after }: MetadataChange): string =>
   before === null ? '+' : after === null ? '-' : '~'
-
-const changeLines = (change: MetadataChange, width: number, name: NameOf): readonly string[] =>
-  hanging(`  ${glyphOf(change)} `, wrap(changeText(change, name), width - 4))

@@ -1,7 +1,7 @@
 import { counted, nodeNames } from '@restate-preflight/core'
 import type { MetadataListReport, MetadataListRow } from '@restate-preflight/engine'
 import { hanging, wrap } from '../screen/layout.ts'
-import { joinBlocks, pageOf, type ScreenMark } from '../screen/page.ts'
+import { joinBlocks, pageOf, type ScreenMark, stepsBlock } from '../screen/page.ts'
 import { printable } from '../printable.ts'
 import { fittingTable, none, tableLines, type Column } from '../screen/table.ts'
 import type { ReporterOptions } from '../reporter.ts'
@@ -10,7 +10,12 @@ import { readErrorLines } from './get.ts'
 /** A table of all keys. Each error is listed once. */
 export const metadataListPretty = (original: MetadataListReport, options: ReporterOptions = {}): string => {
   const page = pageOf(options)
-  const { keys, withoutEpochs, rpcs } = printable(original)
+  const { keys, withoutEpochs, beforeProvisioning, rpcs } = printable(original)
+  if (beforeProvisioning !== undefined)
+    return joinBlocks([
+      hanging('? ', wrap(`There is no metadata yet: ${beforeProvisioning.because}.`, page.width - 2)),
+      stepsBlock(page, beforeProvisioning.nextSteps),
+    ])
   const table = fittingTable(page, keys, columns, markOf)
   const bytes = keys.reduce((sum, { summary }) => sum + (summary?.bytes ?? 0), 0)
   const present = keys.filter(({ summary }) => summary !== null)

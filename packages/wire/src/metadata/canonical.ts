@@ -1,32 +1,5 @@
+import { uncomparedFields, unorderedLists } from '@restate-preflight/core/host'
 import { isList, isMap, type FlexMap, type FlexValue } from './flex-value.ts'
-
-/** Lists that represent a map or a set. Their order has no meaning. */
-const unorderedLists: ReadonlySet<string> = new Set([
-  'nodes',
-  'logs',
-  'partitions',
-  'roles',
-  'features',
-  'nodeset',
-  'replica_set',
-  'deployments_v2',
-  'deployments',
-  'services',
-  'handlers',
-  'subscriptions',
-  'kafka_clusters',
-])
-
-/** Fields that can differ between equal versions of a value. */
-const omitted: ReadonlySet<string> = new Set([
-  // The time of a change. If members of the metadata store apply the same change, such as the removal of a member, each one uses its own clock, so
-  // their caches differ permanently (seen on 1.7.12).
-  'modified_at',
-  // Restate 1.2 and 1.3 wrote this field to the partition table. Later versions ignore it, and leave it out of their caches.
-  'placement',
-  // In `nodes_config` since 1.6. Older nodes leave it out of their caches.
-  'binary_version',
-])
 
 /**
  * The tree as a JSON text that is equal for equal contents. Keys and unordered lists are sorted.
@@ -81,7 +54,7 @@ class Writer {
     const known = this.knownFields.get(map)
     let separator = '{'
     for (const [key, value] of inOrder(map)) {
-      if (value === null || omitted.has(key) || known?.has(key) === false) continue
+      if (value === null || uncomparedFields.has(key) || known?.has(key) === false) continue
       if (key === 'features' && isList(value) && value.length === 0) continue
       this.parts.push(separator, this.name(key))
       this.value(value, unorderedLists.has(key))

@@ -11,7 +11,7 @@ import { prepare, waiversOf } from '../../plugins/prepare.ts'
 
 export default class Diff extends PreflightCommand {
   static override summary = 'Show what changed between two reports, snapshots or clusters.'
-  static override description = `Each side is a report (check -o json=FILE), a snapshot, a capture or a live cluster: @ for the configured cluster, @ADDRESS for another one. Snapshots are checked with the current checks. Their metadata is compared by node, partition and log.
+  static override description = `Each side is a report (check -o json=FILE), a snapshot, a capture or a live cluster: @ for the configured cluster, @ADDRESS for another one. Snapshots are checked with the current checks. Changes that Restate makes on its own, such as new log segments, are only counted: metadata diff lists them.
 
 Exit codes: 0 compared, 1 differences found and --exit-code is set, 2 invalid usage or unreadable file, 3 a cluster did not answer, 130 interrupted.`
   static override examples = [

@@ -3,8 +3,8 @@ import {
   type ComparedRun,
   contentsOfSnapshot,
   type PlannedCollector,
+  readRegistry,
   recordedSource,
-  type Report,
   runChecks,
 } from '@restate-preflight/engine'
 import { PreflightError } from '@restate-preflight/core'
@@ -64,7 +64,7 @@ const liveSide = async (given: string, context: SideContext): Promise<ComparedRu
 const judged = async (
   source: Parameters<typeof runChecks>[0]['source'],
   { judging, signal, progress }: SideContext,
-): Promise<{ readonly report: Report; readonly contents: ComparedRun['contents'] }> => {
+): Promise<Omit<ComparedRun, 'name' | 'kind'>> => {
   const { report, recording } = await runChecks({
     ...judging,
     settleMs: 0,
@@ -74,7 +74,7 @@ const judged = async (
     onWait: progress.waiting,
   })
   progress.done()
-  return { report, contents: contentsIn(recording) }
+  return { report, contents: contentsIn(recording), registry: readRegistry(recording) }
 }
 
 const contentsIn = (recording: Recording): ComparedRun['contents'] => {

@@ -2,7 +2,7 @@ import type { MetadataReader } from '@restate-preflight/cluster'
 import { nodeNames } from '@restate-preflight/core'
 import { codecs } from '@restate-preflight/core/model'
 import {
-  diffContents,
+  compareContents,
   exitCodes,
   type MetadataDiffReport,
   nodesInContents,
@@ -21,8 +21,10 @@ export const diffReport = (
   const keys = [...before.contents.keys()].filter(
     (key) => after.contents.has(key) && !bothEmpty(key, before, after),
   )
-  const only = (place: OperandContents) =>
-    new Map(keys.map((key) => [key, place.contents.get(key) ?? null] as const))
+  const only = ({ contents, registry }: OperandContents) => ({
+    contents: new Map(keys.map((key) => [key, contents.get(key) ?? null] as const)),
+    registry,
+  })
   const nodes =
     reader?.nodes.map(nodeIn) ?? [before, after].flatMap(({ contents }) => nodesInContents(contents))
   const compressed = findCompressed(keys, before, after)
@@ -32,7 +34,7 @@ export const diffReport = (
     after: after.name,
     nodes,
     keys,
-    changes: diffContents(only(before), only(after), nodeNames(nodes)),
+    changes: compareContents(only(before), only(after), nodeNames(nodes)),
     ...(compressed.length > 0 && { compressed }),
     unread: [before, after].flatMap((place) =>
       [...place.unread].map(([key, error]) => ({

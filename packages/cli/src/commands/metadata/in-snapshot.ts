@@ -1,6 +1,6 @@
 import { codecName } from '@restate-preflight/cluster'
 import { errorRecord, type ErrorRecord, facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { factOf, keysOf } from '@restate-preflight/core/host'
+import { factOf, keysOf, lifecycleOf } from '@restate-preflight/core/host'
 import { codecs, type Json } from '@restate-preflight/core/model'
 import {
   contentsOfSnapshot,
@@ -22,6 +22,7 @@ export const listedFacts: ReadonlySet<string> = new Set(
     facts.logs,
     facts.epoch,
     facts.metadataServer,
+    facts.ident,
   ].map(({ id }) => id),
 )
 
@@ -31,8 +32,10 @@ export const listReportOf = (snapshot: Snapshot): MetadataListReport => {
   const isStoreRead = factOf(snapshot, facts.stored, 'partition_table').status === 'collected'
   const table = isStoreRead ? valueOf(snapshot, facts.partitionTable) : undefined
   const contents = contentsOfSnapshot(snapshot)
+  const { state, because, nextSteps } = lifecycleOf(snapshot)
   return {
     schemaVersion: reportSchemaVersion,
+    ...(state === 'unprovisioned' && { beforeProvisioning: { because, nextSteps } }),
     keys: keysOf(table).map((key) => rowOf(key, snapshot, contents)),
     withoutEpochs:
       table === undefined

@@ -4,7 +4,14 @@ import { PreflightError } from '@restate-preflight/core'
 import { PreflightCommand } from '../../running/base-command.ts'
 import { startRun } from '../../running/command-run.ts'
 import { repeatable } from '../../flags/flags.ts'
-import { endOfWatch, interruptedOr, intervalOf, metadataFlags, protectSecrets } from './metadata-flags.ts'
+import {
+  endOfWatch,
+  interruptedOr,
+  intervalOf,
+  metadataFlags,
+  protectSecrets,
+  withoutDefaultTimeout,
+} from './metadata-flags.ts'
 import { parseOutputs, watchesAsJson } from '../../output/outputs.ts'
 
 export default class MetadataDiff extends PreflightCommand {
@@ -50,7 +57,7 @@ Exit codes: 0 no differences, 1 differences found, 3 some metadata could not be 
     const keys = flags.key ?? []
     const redact = !flags['no-redact']
     const [first, second] = places(args.before, args.after, flags.watch)
-    using run = startRun(flags, settings, { prepared: null })
+    using run = startRun(flags, withoutDefaultTimeout(settings, flags), { prepared: null })
     const { signal } = run
     const asJson = flags.watch && watchesAsJson(outputs)
     const { connect } = await import('../../connect/connection.ts')

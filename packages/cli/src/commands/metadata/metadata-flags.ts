@@ -1,5 +1,7 @@
 import * as Flags from '@oclif/core/flags'
+import type { Settings } from '@restate-preflight/config'
 import { abortCause, exitCodes, signalExitCode } from '@restate-preflight/engine'
+import { withDefaultTimeouts } from '../../connect/default-timeouts.ts'
 import { durationOf } from '../../flags/flag-values.ts'
 import { configFlags, connectionFlags, outputFlags } from '../../flags/flags.ts'
 import type { Output } from '../../output/outputs.ts'
@@ -50,9 +52,18 @@ export const interruptedOr = (signal: AbortSignal, exitCode: number): number => 
   return signalExitCode(cause) ?? (cause === 'deadline' ? exitCodes.inconclusive : exitCode)
 }
 
-/** A timeout is the normal end of watching. */
-export const endOfWatch = (signal: AbortSignal): number =>
-  signalExitCode(abortCause(signal)) ?? exitCodes.passed
+/** A watch has no timeout, unless one is set. */
+export const withoutDefaultTimeout = (
+  settings: Settings,
+  { watch }: { readonly watch: boolean },
+): Settings => (watch ? withDefaultTimeouts(settings, { ...settings, timeoutMs: 2 ** 31 - 1 }) : settings)
+
+/** A timeout is the normal end of watching. It can come from a configuration, so it is named. */
+export const endOfWatch = (signal: AbortSignal): number => {
+  const cause = abortCause(signal)
+  if (cause === 'deadline') process.stderr.write('stopped watching after the timeout\n')
+  return signalExitCode(cause) ?? exitCodes.passed
+}
 
 /** Only their owner can read the files of a command with `--no-redact`. */
 export const protectSecrets = <Format extends string>(

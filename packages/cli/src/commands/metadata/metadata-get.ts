@@ -14,6 +14,7 @@ import {
   intervalOf,
   metadataFlags,
   protectSecrets,
+  withoutDefaultTimeout,
 } from './metadata-flags.ts'
 import type { GetRequest } from './get.ts'
 import { parseOutputs, writeOutput, watchesAsJson } from '../../output/outputs.ts'
@@ -88,7 +89,7 @@ Exit codes: 0 the key exists and can be decoded, 1 the key does not exist or can
       flags,
     )
     const intervalMs = intervalOf(flags.interval)
-    using run = startRun(flags, settings, { prepared: null })
+    using run = startRun(flags, withoutDefaultTimeout(settings, flags), { prepared: null })
     const { signal } = run
     const { connect } = await import('../../connect/connection.ts')
     const { documentOf, getExitCode, getReport, readOne } = await import('./get.ts')

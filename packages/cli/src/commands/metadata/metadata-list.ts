@@ -9,6 +9,7 @@ import {
   intervalOf,
   metadataFlags,
   protectSecrets,
+  withoutDefaultTimeout,
 } from './metadata-flags.ts'
 import { parseOutputs, watchesAsJson } from '../../output/outputs.ts'
 
@@ -32,7 +33,7 @@ Exit codes: 0 all keys were read and decoded, 1 a key cannot be decoded, 3 a key
     const settings = flags.from === undefined ? withDefaultNode(given) : given
     const outputs = protectSecrets(parseOutputs(flags.output ?? [], ['pretty', 'json']), flags)
     const intervalMs = intervalOf(flags.interval)
-    using run = startRun(flags, settings, { prepared: null })
+    using run = startRun(flags, withoutDefaultTimeout(settings, flags), { prepared: null })
     const { signal } = run
     if (flags.watch) {
       const { connect } = await import('../../connect/connection.ts')
@@ -52,7 +53,8 @@ Exit codes: 0 all keys were read and decoded, 1 a key cannot be decoded, 3 a key
     }
     const { listedFacts, listReportOf } = await import('./in-snapshot.ts')
     await using source = await run.open()
-    const report = listReportOf(await source.collect({ needs: listedFacts, signal }))
+    const snapshot = await source.collect({ needs: listedFacts, signal })
+    const report = listReportOf(snapshot)
     const damaged = report.keys.some(({ summary }) => summary?.failure != null)
     const unread = report.keys.some(({ error }) => error !== null)
     const exitCode = interruptedOr(
@@ -60,6 +62,6 @@ Exit codes: 0 all keys were read and decoded, 1 a key cannot be decoded, 3 a key
       damaged ? exitCodes.failed : unread ? exitCodes.inconclusive : exitCodes.passed,
     )
     const { metadataListPretty } = await import('@restate-preflight/reporters')
-    run.finish(report, { outputs, exitCode, pretty: metadataListPretty })
+    run.finish(report, { outputs, exitCode, pretty: metadataListPretty, snapshot })
   }
 }

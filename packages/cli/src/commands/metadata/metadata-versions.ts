@@ -3,7 +3,13 @@ import { wellKnownKeys } from '@restate-preflight/core/host'
 import * as Args from '@oclif/core/args'
 import { PreflightCommand } from '../../running/base-command.ts'
 import { startRun } from '../../running/command-run.ts'
-import { endOfWatch, interruptedOr, intervalOf, metadataFlags } from './metadata-flags.ts'
+import {
+  endOfWatch,
+  interruptedOr,
+  intervalOf,
+  metadataFlags,
+  withoutDefaultTimeout,
+} from './metadata-flags.ts'
 import { parseOutputs, watchesAsJson } from '../../output/outputs.ts'
 
 export default class MetadataVersions extends PreflightCommand {
@@ -31,7 +37,7 @@ Exit codes: 0 the store was read through at least one node, 3 it could not be re
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
     const intervalMs = intervalOf(flags.interval)
     const keys = argv.length === 0 ? wellKnownKeys : argv.map(String)
-    using run = startRun(flags, settings, { prepared: null })
+    using run = startRun(flags, withoutDefaultTimeout(settings, flags), { prepared: null })
     const { signal } = run
     const { connect } = await import('../../connect/connection.ts')
     const { versionsReport } = await import('./versions.ts')

@@ -12,7 +12,7 @@ import {
 import { cachedKeys } from '@restate-preflight/core/helpers'
 import { secondOf } from '@restate-preflight/core/host'
 import { epochKey } from '@restate-preflight/core/model'
-import { contentsOfSnapshot } from '@restate-preflight/engine'
+import { type ComparedRun, contentsOfSnapshot, readRegistry } from '@restate-preflight/engine'
 import { readRecording } from '../../connect/source.ts'
 import { nodeNamed } from './access.ts'
 import { contentsIn, type PlaceContents } from './contents.ts'
@@ -46,6 +46,8 @@ const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false
 export interface OperandContents extends PlaceContents {
   /** A description for people. */
   readonly name: string
+  /** A snapshot does not hold the content of schema_registry, but what the Admin API shows of it. */
+  readonly registry?: ComparedRun['registry']
 }
 
 /** The keys that could not be read when the snapshot was taken, with the errors. */
@@ -80,7 +82,8 @@ export const readOperand = async (
     const name = `the snapshot ${operand.path} from ${secondOf(recording.takenAt)}`
     const contents = [...contentsOfSnapshot(recording)].filter(([key]) => isWanted(key))
     const unread = [...unreadIn(recording)].filter(([key]) => isWanted(key))
-    return { name, contents: new Map(contents), unread: new Map(unread) }
+    const registry = isWanted('schema_registry') ? readRegistry(recording) : undefined
+    return { name, contents: new Map(contents), unread: new Map(unread), registry }
   }
   if (reader === null) throw new Error('only files can be compared without a reader')
   if (operand.kind === 'store') {

@@ -1,4 +1,3 @@
-import { nodeNames } from '@restate-preflight/core'
 import type { MetadataDiffReport } from '@restate-preflight/engine'
 import { lineOf, type WatchedChange } from './watch.ts'
 
@@ -20,8 +19,8 @@ const changeOf = (word: 'differs' | 'no longer', text: string): WatchedChange =>
   data: { differs: word === 'differs' },
 })
 
-const textsOf = ({ nodes, changes, unread }: MetadataDiffReport): ReadonlySet<string> =>
+const textsOf = ({ changes, unread }: MetadataDiffReport): ReadonlySet<string> =>
   new Set([
-    ...changes.map((change) => lineOf(change, nodeNames(nodes))),
+    ...changes.map(lineOf),
     ...unread.map(({ key, place, error }) => `${key}: not read from ${place} (${error.code})`),
   ])

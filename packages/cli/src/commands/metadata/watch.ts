@@ -1,6 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { changeText, diffContent, nodesInContents, type MetadataChange } from '@restate-preflight/engine'
-import { nodeNames, type ErrorRecord, type NameOf } from '@restate-preflight/core'
+import {
+  compareContents,
+  type MetadataChange,
+  type MetadataDiffReport,
+  nodesInContents,
+} from '@restate-preflight/engine'
+import { nodeNames, type ErrorRecord } from '@restate-preflight/core'
 import type { MetadataContent } from '@restate-preflight/core/host'
 import { isStdoutLost } from '../../output/standard-streams.ts'
 import type { PlaceContents } from './contents.ts'
@@ -65,6 +70,8 @@ export const contentChanges =
   (isShown: (change: MetadataChange) => boolean) =>
   (before: WatchedContents, after: WatchedContents): readonly WatchedChange[] => {
     const name = nodeNames(nodesInContents(after.known))
+    // A key that appears later is new, for example the epoch of a new partition.
+    const earlier = new Map([...after.known.keys()].map((key) => [key, before.known.get(key) ?? null]))
     return [
       ...[...after.unread].flatMap(([key, error]) =>
         before.unread.has(key)
@@ -81,21 +88,15 @@ export const contentChanges =
           ? []
           : [{ text: `${key}: can be read again`, data: { key, unread: null } }],
       ),
-      ...[...after.known].flatMap(([key, content]) => {
-        const earlier = before.known.get(key)
-        // A key that appears later is new, for example the epoch of a new partition.
-        return diffContent(key, earlier ?? null, content, name)
-          .filter(isShown)
-          .map((change) => ({ text: lineOf(change, name), data: change }))
-      }),
+      ...compareContents({ contents: earlier }, { contents: after.known }, name)
+        .filter(isShown)
+        .map((change) => ({ text: lineOf(change), data: { ...change, text: lineOf(change) } })),
     ]
   }
 
-/** Adds the key to a change of a version. Other changes already name their node, partition or log, but the key is added, too. */
-export const lineOf = (change: MetadataChange, name: NameOf): string => {
-  const text = changeText(change, name)
-  return change.subject.kind === 'metadata-key' ? text : `${change.key}: ${text}`
-}
+/** A change with its key. */
+export const lineOf = ({ key, text }: MetadataDiffReport['changes'][number]): string =>
+  text.startsWith(`${key}: `) ? text : `${key}: ${text}`
 
 /** `14:03:21.123  nodes_config: n1 (N3): storage state read-write → data-loss`, or one line of JSON. */
 export const watchLine = (at: string, { text, data }: WatchedChange, asJson: boolean): string =>

@@ -315,19 +315,19 @@ describe('pp_epoch_N', () => {
 })
 
 describe('a value without a typed decoder', () => {
-  it('is compared by the paths of its leaves, without its version', () => {
+  it('is compared by the paths of its leaves, without its version and the positions of its rules', () => {
     const before: MetadataObject = {
       kind: 'plain',
-      value: { version: 1, rules: [{ limit: 1 }, { limit: 2 }], gone: 'x' },
+      value: { version: 1, rules: [{ pattern: 'b', limit: 2 }], gone: 'x' },
     }
     const after: MetadataObject = {
       kind: 'plain',
-      value: { version: 2, rules: [{ limit: 1 }, { limit: 3 }], came: null },
+      value: { version: 2, rules: [{ pattern: 'a' }, { pattern: 'b', limit: 3 }], unset: null },
     }
     expect(words('rule_book', before, after)).toEqual([
-      'rule_book: $.rules[1].limit 2 → 3',
       'rule_book: $.gone removed: "x"',
-      'rule_book: $.came added: null',
+      'rule_book: $.rules[a] added: {"pattern":"a"}',
+      'rule_book: $.rules[b].limit 2 → 3',
     ])
   })
 

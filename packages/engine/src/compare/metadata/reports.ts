@@ -1,5 +1,6 @@
+import type { ChangeKind } from '../change.ts'
 import type { ReportSchemaVersion } from '../../report/report.ts'
-import type { ErrorRecord } from '@restate-preflight/core'
+import type { Action, ErrorRecord } from '@restate-preflight/core'
 import type { Instant, Json } from '@restate-preflight/core/model'
 import type {
   MetadataNode,
@@ -36,6 +37,8 @@ export interface MetadataListReport {
   readonly keys: readonly MetadataListRow[]
   /** Why epoch keys are missing; set if the partition table could not be read. */
   readonly withoutEpochs: string | null
+  /** Set while the cluster has no metadata yet: its state, and what to do. */
+  readonly beforeProvisioning?: { readonly because: string; readonly nextSteps: readonly Action[] }
   readonly rpcs: number
 }
 
@@ -63,6 +66,13 @@ export interface MetadataVersionsReport {
   readonly rpcs: number
 }
 
+/** A difference of the metadata. */
+export interface DescribedChange extends MetadataChange {
+  readonly kind: ChangeKind
+  /** The change in one line, for people. */
+  readonly text: string
+}
+
 /** The output of `metadata diff`. */
 export interface MetadataDiffReport {
   readonly schemaVersion: ReportSchemaVersion
@@ -72,7 +82,7 @@ export interface MetadataDiffReport {
   /** The known nodes, for their names. */
   readonly nodes: readonly MetadataNode[]
   readonly keys: readonly string[]
-  readonly changes: readonly MetadataChange[]
+  readonly changes: readonly DescribedChange[]
   /** The keys whose content was not compared, because it is compressed in at least one place. Missing if there are none. */
   readonly compressed?: readonly {
     readonly key: string

@@ -35,7 +35,7 @@ export interface RegistrationReport {
   readonly registeredAt: Instant
   /** The number of its services. */
   readonly count: number
-  /** Its first 100 services. The revision is null if the service has a later one. */
+  /** Its first 100 services. The revision is null if it is not known. */
   readonly services: readonly { readonly name: string; readonly revision: number | null }[]
 }
 
@@ -138,13 +138,16 @@ const registrationsOf = (
   deployments
     .toSorted((a, b) => Date.parse(b.createdAt) - Date.parse(a.createdAt))
     .slice(0, maxRegistrations)
-    .map(({ id, createdAt, services: names }) => ({
+    .map(({ id, createdAt, services: names, revisions = [] }) => ({
       deployment: id,
       registeredAt: createdAt,
       count: names.length,
-      services: names.slice(0, maxListed).map((name) => ({
+      services: names.slice(0, maxListed).map((name, index) => ({
         name,
-        revision: services.find((one) => one.name === name && one.deployment === id)?.revision ?? null,
+        revision:
+          revisions[index] ??
+          services.find((one) => one.name === name && one.deployment === id)?.revision ??
+          null,
       })),
     }))
 

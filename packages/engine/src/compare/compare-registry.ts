@@ -2,23 +2,60 @@ import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { isRecord } from '@restate-preflight/core/helpers'
 import type { Deployment, Service } from '@restate-preflight/core/model'
 import { maskAddress, type Property, sideBySide } from '@restate-preflight/core/host'
+import { type Change, listChanges, toRelease } from './change.ts'
+
+/** What the Admin API shows of schema_registry. A part is undefined if it was not read. */
+export interface Registry {
+  readonly deployments: readonly Deployment[] | undefined
+  readonly services: readonly Service[] | undefined
+}
+
+export const readRegistry = (snapshot: Snapshot): Registry => ({
+  deployments: valueOf(snapshot, facts.deployments),
+  services: valueOf(snapshot, facts.services),
+})
+
+/** The releases, and the other changes of deployments, services and handlers. A release stands for its new services and revisions. */
+export const compareRegistry = (before: Registry, after: Registry): readonly Change[] => {
+  const deployments =
+    before.deployments && after.deployments
+      ? sideBySide(before.deployments, after.deployments, ({ id }) => id)
+      : []
+  const services =
+    before.services && after.services ? sideBySide(before.services, after.services, ({ name }) => name) : []
+  const released = deployments
+    .flatMap(([old, now]) => (now !== null && old?.createdAt !== now.createdAt ? now : []))
+    .sort((a, b) => Date.parse(a.createdAt) - Date.parse(b.createdAt))
+  const inReleases = new Set(released.flatMap((one) => one.services))
+  const others = [
+    ...deployments.filter(([old]) => old !== null).map(diffDeployment),
+    ...services
+      .flatMap(diffService)
+      .filter(([name, [what]]) => !inReleases.has(name) || !['service', 'revision'].includes(what)),
+  ]
+  const key = 'schema_registry'
+  return [
+    ...released.map((one) => ({ ...describeRelease(one, after.services ?? []), key })),
+    ...others.flatMap(([id, property]) =>
+      listChanges({ kind: 'metadata', area: 'service', id, subject: id, key }, [property]),
+    ),
+  ]
+}
+
+const describeRelease = (
+  { id, services: names, revisions = [] }: Deployment,
+  latest: readonly Service[],
+): Change => {
+  const services = names.map((name, index) => ({
+    name,
+    revision:
+      revisions[index] ?? latest.find((one) => one.name === name && one.deployment === id)?.revision ?? null,
+  }))
+  return toRelease({ deployment: id, count: services.length, services })
+}
 
 /** A changed property, with the deployment, service or handler that has it. */
-export type RegistryChange = readonly [subject: string, property: Property]
-
-/** schema_registry by deployment, service and handler, as far as both snapshots have read them from the Admin API. */
-export const diffRegistry = (before: Snapshot, after: Snapshot): readonly RegistryChange[] => {
-  const [oldDeployments, deployments] = [before, after].map((one) => valueOf(one, facts.deployments))
-  const [oldServices, services] = [before, after].map((one) => valueOf(one, facts.services))
-  return [
-    ...(oldDeployments && deployments ? sideBySide(oldDeployments, deployments, ({ id }) => id) : []).map(
-      diffDeployment,
-    ),
-    ...(oldServices && services ? sideBySide(oldServices, services, ({ name }) => name) : []).flatMap(
-      diffService,
-    ),
-  ].filter(([, [, old, now]]) => old !== now)
-}
+type RegistryChange = readonly [subject: string, property: Property]
 
 type Pair<T> = readonly [before: T | null, after: T | null]
 
