@@ -35,6 +35,19 @@ describe('forecasts', () => {
     await expect(text).toMatchFileSnapshot(`./golden/forecast/${width}.txt`)
   })
 
+  it('say what they wait for, and how full the disk is', () => {
+    const disk = forecasts.forecasts.find(({ limit }) => limit === 500e9)!
+    const waiting = {
+      ...disk,
+      growthPerDay: null,
+      limitReached: null,
+      waitsFor: { days: 2, changedAt: null },
+    }
+    expect(
+      forecastPretty({ ...forecasts, forecasts: [waiting] }, { width: 100 }).replaceAll(/\s+/g, ' '),
+    ).toContain('484 GB of 500 GB (97%), not enough data yet: needs 2 more days of runs')
+  })
+
   it('say so if no limit is known', () => {
     expect(forecastPretty({ ...forecasts, forecasts: [] })).toBe(
       'shop · Dec 12, 09:00 UTC\n\nThe last run has recorded no number with a known limit.\n',

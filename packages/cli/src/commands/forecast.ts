@@ -7,7 +7,7 @@ import { standardStreams } from '../output/streams.ts'
 
 export default class Forecast extends PreflightCommand {
   static override summary = 'Show when a cluster reaches its limits, from recorded runs.'
-  static override description = `Extrapolates the growth of metadata values, memory pools, disks and logs in the last 14 days, and shows when certificates expire. Record runs with check --record, at least once an hour for five days. If several clusters were recorded, use --cluster or --address.`
+  static override description = `Extrapolates the growth of metadata values, memory pools, disks and logs in the last 14 days, and shows when certificates expire. Record runs with check --record, or check audit --record for disks and memory, at least once a day for six days. If several clusters were recorded, use --cluster or --address.`
   static override examples = [
     '<%= config.bin %> forecast',
     '<%= config.bin %> forecast --cluster shop -o json',

@@ -10,8 +10,9 @@ import { standardStreams } from '../output/streams.ts'
 
 export default class Trend extends PreflightCommand {
   static override summary = 'Show a recorded number of a cluster over time.'
-  static override description = `Shows a sparkline for each node, for the longest logs, for the services with the most waiting calls, or for the cluster, with sudden changes. Record runs with check --record. With an unknown METRIC, it lists all metrics. If several clusters were recorded, use --cluster or --address. All times are in UTC.`
+  static override description = `Shows a sparkline for each node, for the longest logs, for the services with the most waiting calls, or for the cluster, with sudden changes. Record runs with check --record. Without a METRIC, it lists all metrics. If several clusters were recorded, use --cluster or --address. All times are in UTC.`
   static override examples = [
+    '<%= config.bin %> trend grade --last 30d',
     '<%= config.bin %> trend metadata-size',
     {
       description: 'Draw the memory usage of a node in the last month',
@@ -21,7 +22,6 @@ export default class Trend extends PreflightCommand {
   static override args = {
     metric: Args.string({
       ignoreStdin: true,
-      required: true,
       description: 'the number to show, for example restarts',
       name: 'METRIC',
     }),
@@ -42,6 +42,7 @@ export default class Trend extends PreflightCommand {
 
   override async run(): Promise<void> {
     const { args, flags } = await this.parse(Trend)
+    if (args.metric === undefined) return this.log(await listMetrics())
     const settings = historySettings(await this.readConfig(flags), flags)
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json', 'svg'])
     const { recordedTrend } = await import('../history/open-recorded.ts')
@@ -62,4 +63,16 @@ export default class Trend extends PreflightCommand {
     }
     for (const { format, file } of outputs) writeOutput(texts[format](file), file)
   }
+}
+
+const listMetrics = async (): Promise<string> => {
+  const { metrics } = await import('@restate-preflight/history')
+  const width = Math.max(...metrics.map(({ id }) => id.length))
+  const groups = [...Map.groupBy(metrics, ({ per }) => per)].map(([per, own]) =>
+    [
+      per === 'cluster' ? 'For the cluster:' : `For each ${per}:`,
+      ...own.map(({ id, title }) => `  ${id.padEnd(width)}  ${title}`),
+    ].join('\n'),
+  )
+  return [...groups, 'To show one of them: restate-preflight trend grade'].join('\n\n')
 }

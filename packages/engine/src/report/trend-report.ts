@@ -1,8 +1,8 @@
 import type { Instant } from '@restate-preflight/core/model'
 import type { ReportSchemaVersion } from './report.ts'
 
-/** How a recorded number is shown. `total`: a count that only grows, until a process restarts. */
-export type MetricUnit = 'count' | 'total' | 'bytes' | 'milliseconds' | 'seconds' | 'percent'
+/** How a recorded number is shown. `total`: a count that only grows, until a process restarts. `grade`: a score from 0 to 100. */
+export type MetricUnit = 'count' | 'total' | 'bytes' | 'milliseconds' | 'seconds' | 'percent' | 'grade'
 
 /** A recorded number. */
 export interface MetricReport {
@@ -78,6 +78,8 @@ export interface LimitForecast {
   readonly limit: number | null
   /** Null if there is not enough data yet. */
   readonly growthPerDay: number | null
+  /** Set if there is not enough data yet: the days of runs that are missing, and the sudden change before which the runs do not count. */
+  readonly waitsFor?: { readonly days: number; readonly changedAt: Instant | null }
   /** Null if the number does not move towards the limit, if there is none, or if there is not enough data yet. */
   readonly limitReached: {
     readonly at: Instant

@@ -69,6 +69,11 @@ const clusterMetrics = {
     unit: 'count',
     read: ({ report }) => report.cluster.services?.calls.paused,
   },
+  grade: {
+    title: 'grade of the cluster',
+    unit: 'grade',
+    read: ({ report }) => report.grade.score,
+  },
   findings: {
     title: 'findings that count',
     unit: 'count',

@@ -8,6 +8,8 @@ const periods = 24
 const minPeriods = 6
 /** How far a change must be from the usual ones, in mean deviations. With a lower limit, growth in small steps would be sudden as well. */
 const unusual = 5
+/** Rises are similar if one is at most this many times the other. */
+const similarRises = 4
 
 /**
  * The times at which the level of the samples changed suddenly. Each value is compared with the one `windowMs` earlier, so a pattern that
@@ -34,7 +36,11 @@ export const changePointsOfDays = (levels: readonly Sample[]): readonly number[]
     const before = levels[index - 1]
     return before === undefined ? [] : { at, by: (value - before.value) / (at - before.at) }
   })
-  return changes.length === 0 ? [] : sudden(changes, 0)
+  if (changes.length === 0) return []
+  // A rise among similar ones is growth in steps.
+  const isStep = ({ by }: TimedEvent): boolean =>
+    by > 0 && changes.filter((other) => other.by > by / similarRises).length > 1
+  return sudden(changes, 0).filter((at) => !changes.some((change) => change.at === at && isStep(change)))
 }
 
 interface TimedEvent {

@@ -5,7 +5,7 @@ import { type ForecastReport, type LimitForecast, reportSchemaVersion } from '@r
 import { type MetricId, metrics, subjectsIn } from '../metrics/metrics.ts'
 import type { History, RecordedCluster, Sample } from '../store/history.ts'
 import { namesSince } from '../timeline/names.ts'
-import { type Forecast, forecast, forecastMs } from './forecast.ts'
+import { findMissingData, type Forecast, forecast, forecastMs } from './forecast.ts'
 import { samplesOf } from './samples-of.ts'
 
 /** The limits of numbers, from the last snapshot. Null if the limit is not known. */
@@ -66,6 +66,7 @@ export const forecastReport = async (
           limit,
           ...(limitNote && { limitNote }),
           growthPerDay: found?.perDay ?? null,
+          ...(found === null && { waitsFor: describeWait(samples) }),
           limitReached: found && arrivalOf(found),
         },
       ]
@@ -79,6 +80,11 @@ export const forecastReport = async (
     until: instantOf(cluster.lastRunAt),
     forecasts: [...others.toSorted((a, b) => rankOf(a) - rankOf(b)), ...fastest(ofLogs)],
   }
+}
+
+const describeWait = (samples: readonly Sample[]): NonNullable<LimitForecast['waitsFor']> => {
+  const { days, changedAt } = findMissingData(samples)
+  return { days, changedAt: changedAt === null ? null : instantOf(changedAt) }
 }
 
 const fastest = (ofLogs: readonly LimitForecast[]): readonly LimitForecast[] =>

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Sample } from '../store/history.ts'
-import { forecast } from './forecast.ts'
+import { findMissingData, forecast } from './forecast.ts'
 
 const dayMs = 86_400_000
 
@@ -124,5 +124,28 @@ describe('one run a day, at slightly different times', () => {
         40,
       ),
     ).toEqual(expected)
+  })
+})
+
+describe('a disk of 200 MB that is read every night', () => {
+  const nightly = (values: readonly number[]) => values.map((value, day) => ({ at: day * dayMs, value }))
+
+  it.each([
+    [[0, 0, 0, 20, 20, 20, 41, 41, 41, 61, 61]],
+    [[0, 0, 12, 12, 12, 12, 30, 30, 30, 30, 61]],
+    [[0, 0, 0, 0, 30, 30, 30, 30, 61, 61, 61]],
+    [[0, 1, 1, 15, 16, 16, 32, 32, 47, 47, 61]],
+  ])('has a forecast while it grows in the steps %j', (values) => {
+    // At 6.1 MB a day, it is full on day 33.
+    const [earliest, , latest] = inDays(nightly(values), 200)?.reached ?? []
+    expect(earliest).toBeLessThanOrEqual(33)
+    expect(latest ?? Infinity).toBeGreaterThanOrEqual(33)
+  })
+
+  it('waits for more runs, or for the days after a sudden change', () => {
+    expect(findMissingData(nightly([1, 2, 3, 4]))).toEqual({ days: 2, changedAt: null })
+    const cleaned = nightly([50, 52, 54, 56, 58, 60, 62, 64, 5, 7, 9])
+    expect(forecast(cleaned, 200)).toBeNull()
+    expect(findMissingData(cleaned)).toEqual({ days: 3, changedAt: 8 * dayMs })
   })
 })

@@ -54,6 +54,19 @@ export const forecast = (samples: readonly Sample[], limit: number | null): Fore
   }
 }
 
+/** What a forecast lacks: the days of runs, and the sudden change before which the runs do not count. */
+export const findMissingData = (
+  samples: readonly Sample[],
+): { readonly days: number; readonly changedAt: number | null } => {
+  const now = samples.at(-1)?.at ?? 0
+  const recent = samples.filter(({ at }) => at > now - forecastMs)
+  const levels = dailyLevels(recent)
+  const changes = recent.length > maxRareSamples ? changePoints(recent, dayMs) : changePointsOfDays(levels)
+  const changedAt = changes.at(-1) ?? null
+  const known = levels.filter(({ at }) => at >= (changedAt ?? -Infinity)).length
+  return { days: Math.max(minDays + 1 - known, 1), changedAt }
+}
+
 const fitFrequentRuns = (recent: readonly Sample[]): Growth | null => {
   const levels = levelsOf(comparableDays(recent))
   return levels.length < minLevels || daysIn(levels) < minDays - toleratedDays ? null : growthOf(levels)

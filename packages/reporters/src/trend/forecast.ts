@@ -31,7 +31,7 @@ const capacityHint =
 
 /** `largest metadata value: 4 MB, grows by …`. */
 export const forecastText = (
-  { metric, node, log, latest, limit, growthPerDay, limitReached }: LimitForecast,
+  { metric, node, log, latest, limit, growthPerDay, waitsFor, limitReached }: LimitForecast,
   name: NameOf,
   now: string,
 ): string => {
@@ -41,10 +41,21 @@ export const forecastText = (
   const end =
     limitReached === null || limit === null ? null : `${reaches(text(limit))} ${arrival(limitReached, now)}`
   if (metric.id === 'certificate-lifetime') return `${about} ${end}`
-  if (growthPerDay === null) return `${about}: ${text(latest)}, not enough data yet`
+  if (growthPerDay === null) {
+    const share =
+      limit === null || metric.unit === 'percent'
+        ? ''
+        : ` of ${text(limit)} (${Math.round((100 * latest) / limit)}%)`
+    return `${about}: ${text(latest)}${share}, not enough data yet${waitsFor ? `: ${describeWait(waitsFor)}` : ''}`
+  }
   const growth = `grows by ${text(growthPerDay)} a day`
   if (limit === null) return `${about}: ${text(latest)}, ${growthPerDay > 0 ? growth : 'does not grow'}`
   return `${about}: ${text(latest)}, ${end === null ? 'does not grow' : `${growth}, ${end}`}`
+}
+
+const describeWait = ({ days, changedAt }: NonNullable<LimitForecast['waitsFor']>): string => {
+  const cause = changedAt === null ? '' : `, because it changed suddenly on ${timeOf(changedAt)}`
+  return `needs ${counted(days, 'more day')} of runs${cause}`
 }
 
 const atLimit = (limit: string): string => `reaches ${limit}`

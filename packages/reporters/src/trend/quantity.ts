@@ -1,5 +1,5 @@
 import { bytesText, elapsed } from '@restate-preflight/core/host'
-import type { MetricUnit } from '@restate-preflight/engine'
+import { findLetter, type MetricUnit } from '@restate-preflight/engine'
 
 /** A recorded number for people: `45%`, `11 MB`, `2 h 14 min`. */
 export const quantity = (value: number, unit: MetricUnit): string =>
@@ -17,5 +17,6 @@ const texts: Readonly<Record<MetricUnit, (value: number) => string>> = {
   bytes: bytesText,
   milliseconds: (value) => `${plain(value)} ms`,
   seconds: (value) => elapsed(value * 1_000),
+  grade: (value) => `${findLetter(value)} (${Math.round(value)})`,
   percent: (value) => `${plain(value)}%`,
 }

@@ -20,6 +20,10 @@ export const trendSvg = (original: TrendReport): string => {
   const height = headHeight + series.length * (chart.top + chart.height + chart.gap)
   const x = (at: string) =>
     rounded((width * (Date.parse(at) - Date.parse(from))) / Math.max(1, Date.parse(until) - Date.parse(from)))
+  const below = { y: chart.top + chart.height + 18, class: 'faint' }
+  const dates =
+    element('text', below, timeOf(from)) +
+    element('text', { ...below, x: width, 'text-anchor': 'end' }, timeOf(until))
   const charts = series.map((one, index) => {
     const { latest, minimum, maximum } = one
     const subject = trendSubjectOf(one, series)
@@ -29,7 +33,7 @@ export const trendSvg = (original: TrendReport): string => {
     return element(
       'g',
       { transform: `translate(0 ${top})` },
-      element('text', { y: 14, class: 'faint' }, escapeXml(label)) + linesOf(one, x),
+      element('text', { y: 14, class: 'faint' }, escapeXml(label)) + linesOf(one, x) + dates,
     )
   })
   return `${element(

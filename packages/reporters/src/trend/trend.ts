@@ -1,4 +1,4 @@
-import type { TrendReport, TrendSeries } from '@restate-preflight/engine'
+import { findLetter, type TrendReport, type TrendSeries } from '@restate-preflight/engine'
 import { wrap } from '../screen/layout.ts'
 import { type Block, joinBlocks, type Page, pageOf, textWidth } from '../screen/page.ts'
 import { printable } from '../printable.ts'
@@ -42,6 +42,9 @@ const seriesLines = (
   const subject = trendSubjectOf(series, all)
   const text = (value: number) => quantity(value, metric.unit)
   const width = Math.min(textWidth(page), Math.max(...all.map((one) => one.samples.length)))
+  const dates = [timeOf(span.from), timeOf(span.until)]
+  // A few runs get wider columns, so that both dates fit below them.
+  const scale = Math.ceil((dates.join('').length + 2) / width)
   const columnOf = columnsOf(span, width)
   const columns = new Map<number, number>()
   // The highest value of each column, so that short peaks are visible.
@@ -49,21 +52,31 @@ const seriesLines = (
     columns.set(columnOf(at), Math.max(value, columns.get(columnOf(at)) ?? -Infinity))
   const figures =
     count === undefined
-      ? `now ${text(latest)}, minimum ${text(minimum)}, maximum ${text(maximum)}`
+      ? `now ${text(latest)}, minimum ${text(minimum)}, maximum ${text(maximum)}${metric.unit === 'grade' ? describeDirection(series) : ''}`
       : `${text(count)} in this time`
+  const axis = page.style.faint(dates.join(' '.repeat(width * scale - dates.join('').length)))
+  const [lowest, highest] = metric.unit === 'grade' ? [0, 100] : [minimum, maximum]
   const marks = new Set(changedAt.map(columnOf))
   return [
     `${subject === null ? '' : `${subject}  `}${figures}`,
-    drawn(width, (column) => bar(columns.get(column), minimum, maximum)),
+    drawn(width, (column) => bar(columns.get(column), lowest, highest).repeat(scale)),
     ...(marks.size === 0
-      ? []
+      ? [axis]
       : [
-          drawn(width, (column) => (marks.has(column) ? '▲' : ' ')),
+          drawn(width, (column) => (marks.has(column) ? '▲' : ' ').padEnd(scale)),
+          axis,
           ...wrap(`▲ sudden change: ${changedAt.map(timeOf).join('; ')}`, textWidth(page)).map(
             page.style.faint,
           ),
         ]),
   ]
+}
+
+/** Compares the letters at both ends. */
+const describeDirection = ({ samples, latest }: TrendSeries): string => {
+  const [then, now] = [findLetter(samples[0]?.value ?? latest), findLetter(latest)]
+  if (then === now) return ': the same as at the start'
+  return `: ${now > then ? 'worse' : 'better'} than the ${then} at the start`
 }
 
 const columnsOf =
