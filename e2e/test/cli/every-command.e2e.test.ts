@@ -52,6 +52,7 @@ describe(`three nodes in ${selectedDriver()}`, () => {
 
   it('pass once they are provisioned', async () => {
     await run(`status ${at}`, 0, /not provisioned/)
+    await run(`metadata list ${at}`, 3, /^\? There is no metadata yet: .* restatectl .*provision/)
     await cluster.provision({ partitions: 2 })
     await cluster.waitUntilServing()
     await run(`wait --for serving --timeout 2m ${at}`, 0, /serving/)
@@ -122,7 +123,7 @@ describe(`three nodes in ${selectedDriver()}`, () => {
     await run(`can-i stop restate-1 ${at}`, 5, /No/)
     await run(`can-i restart restate-1 ${at}`, 5, /No/)
     await run(`can-i upgrade restate-1 --to 1.4.0 ${at}`, 5, /No/)
-    await run(`diff before.json.gz @${cluster.addresses[0]}`, 0, /node-alive/)
+    await run(`diff before.json.gz @${cluster.addresses[0]}`, 0, /new: restate-2 \(N\d\) does not answer/)
     await run('waiver add health/node-alive --from report.json --for 1d --reason disk', 0, /node-alive/)
     const [id] = /node-alive-N\d/.exec(await run('waiver list --from report.json', 0, /disk/)) ?? []
     await run(`waiver remove ${id}`, 0, /removed/)
@@ -131,10 +132,13 @@ describe(`three nodes in ${selectedDriver()}`, () => {
   it('have both runs in their history', async () => {
     const [first, second] = (await run('history', 0, /restate-2/)).match(/(?<=[✓✗] )[\da-f]{8}\b/g) ?? []
     await run(`history show ${second}`, 0, /restate-2/)
-    await run(`history diff ${first} ${second}`, 0, /node-alive/)
+    await run(`history diff ${first} ${second}`, 0, /new: restate-2 \(N\d\) does not answer/)
+    await run('history diff 7d -o markdown', 0, /Grade:.* new: restate-2/)
     await run('history export', 0, /health\/node-alive/)
     await run('history copy history.db copy.db', 0, /2 runs/)
     await run('trend nodes-serving', 0, /\b2\b.*\b3\b|\b3\b.*\b2\b/)
+    await run('trend', 0, /grade .* nodes-serving|nodes-serving .* grade/)
+    await run('trend grade', 0, /now [C-F]/)
     await run('forecast', 0, /not enough/i)
   })
 })
