@@ -60,6 +60,27 @@ describe('a delivery', () => {
     ])
   })
 
+  it.each([
+    ['short alerts in one message', 100, 1],
+    ['long alerts in several messages', 5_000, 3],
+    ['each alert that is too long in a message of its own', 50_000, 20],
+  ])('sends Slack %s, of which it cuts none', async (_, length, messages) => {
+    await using receiver = await startReceiver()
+    const webhook = webhookAt(receiver.url, { format: 'slack' })
+    const outbox = memoryOutbox()
+    const titles = Array.from({ length: 20 }, (_none, index) => `cluster-${index}`)
+    for (const answer of titles)
+      outbox.add(receiverOf(webhook).id, { ...alert, answer, effect: 'x'.repeat(length) })
+    await delivery(webhook, outbox).turnAt(0)
+    const shown = receiver.requests.map(({ body }) =>
+      (JSON.parse(body) as { readonly text: string }).text.slice(0, 40_000),
+    )
+    expect(shown).toHaveLength(messages)
+    expect(shown.join().match(/cluster-\d+| duration /gu)).toEqual(
+      titles.flatMap((title) => [title, ' duration ']),
+    )
+  })
+
   it('sends a short form of an alert that is too long for the receiver', async () => {
     await using receiver = await startReceiver()
     receiver.answers.push([413])

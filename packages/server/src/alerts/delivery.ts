@@ -1,6 +1,6 @@
 import type { SelfReport } from '../self-report.ts'
 import type { Alert } from './alert.ts'
-import { alertBodyOf } from './message.ts'
+import { alertBodyOf, countFittingAlerts } from './message.ts'
 import type { Outbox, Waiting } from './outbox.ts'
 import type { Receiver } from './receivers.ts'
 import { type SendFailure, send, sendTimeoutMs, statusReason, timeAt } from './send.ts'
@@ -52,7 +52,7 @@ const isDue = (waiting: readonly Waiting[], now: number): boolean => {
 }
 
 /**
- * Sends all alerts in one message. If that is refused, sends the first one that the receiver accepts alone, if necessary in a short form.
+ * Sends as many alerts as fit into one message. If that is refused, sends the first one that the receiver accepts alone, if necessary in a short form.
  * Those before it are given up. If the receiver accepts none, it may be misconfigured, so all are kept.
  */
 const sendFirst = async (
@@ -62,8 +62,9 @@ const sendFirst = async (
 ): Promise<{ readonly settled: readonly Waiting[] } | SendFailure> => {
   const { receiver, log } = input
   const alerts = waiting.map(({ alert }) => alert)
-  const refusal = await sendTo(receiver, alerts, input)
-  if (refusal === null) return { settled: waiting }
+  const count = countFittingAlerts(alerts, receiver.format)
+  const refusal = await sendTo(receiver, alerts.slice(0, count), input)
+  if (refusal === null) return { settled: waiting.slice(0, count) }
   if (!refusalsOfMessage.includes(refusal.reason)) return refusal
   for (const [index, alert] of alerts.entries()) {
     for (const form of alerts.length === 1 ? [shortened(alert)] : [alert, shortened(alert)]) {

@@ -9,9 +9,24 @@ import { type Alert, changeWordOf, titleOf } from './alert.ts'
 export const alertBodyOf = (alerts: readonly Alert[], format: AlertFormat, now: number): string =>
   JSON.stringify(formats[format](alerts, now))
 
+/** How many of these alerts one message can hold, from the oldest. The first always fits. */
+export const countFittingAlerts = (alerts: readonly Alert[], format: AlertFormat): number => {
+  if (format !== 'slack') return alerts.length
+  let length = -slackSeparator.length
+  for (const [index, alert] of printable(alerts).entries()) {
+    length += slackSeparator.length + slackText(alert).length
+    if (length > maxSlackLength) return index
+  }
+  return alerts.length
+}
+
+/** Slack accepts a longer text, and drops the rest. */
+const maxSlackLength = 40_000
+const slackSeparator = '\n\n'
+
 const formats: Readonly<Record<AlertFormat, (alerts: readonly Alert[], now: number) => object>> = {
   json: (alerts) => ({ alerts }),
-  slack: (alerts) => ({ text: printable(alerts).map(slackText).join('\n\n') }),
+  slack: (alerts) => ({ text: printable(alerts).map(slackText).join(slackSeparator) }),
   alertmanager: (alerts, now) => printable(alerts).flatMap((alert) => postableAlerts(alert, now)),
 }
 
@@ -28,7 +43,14 @@ const slackText = (alert: Alert): string => {
   // https://docs.slack.dev/messaging/formatting-message-text#escaping
   const escaped = lines.join('\n').replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;')
   // Other chats that take this format also render the links of Markdown.
-  return escaped.replaceAll('](', '] (')
+  return cutToSlackLength(escaped.replaceAll('](', '] ('))
+}
+
+/** Keeps the end, which has the fix and the link to the whole alert. */
+const cutToSlackLength = (text: string): string => {
+  if (text.length <= maxSlackLength) return text
+  const end = `\n\u2026${text.slice(-2_000)}`
+  return (text.slice(0, maxSlackLength - end.length) + end).toWellFormed()
 }
 
 /** The page of the first finding's check, on the dashboard that the alert links to. */
