@@ -33,10 +33,11 @@ groups:
       - alert: RestateCheckOutdated
         expr: |
           time() - max by (namespace, cluster) (restate_preflight_run_end_timestamp_seconds{namespace="NAMESPACE", job="SERVICE"}) > 600
+          unless time() - max by (namespace, cluster) (restate_preflight_run_end_timestamp_seconds{namespace="NAMESPACE", job="SERVICE"}) <= max by (namespace, cluster) (restate_preflight_run_max_age_seconds{namespace="NAMESPACE", job="SERVICE"})
           or max by (namespace, cluster) (cluster:restate_alerts:unconfirmed{namespace="NAMESPACE", alertname="RestateCheckOutdated"})
         labels: { severity: warning }
         annotations:
-          summary: The Restate cluster {{ $labels.cluster }} has not been checked for 10 min.
+          summary: The Restate cluster {{ $labels.cluster }} is overdue for a check.
       - alert: RestateAuditFailing
         # After a restart, the series can be missing until the audit runs again.
         expr: last_over_time((min by (namespace, cluster, profile) (restate_preflight_audit_passed{namespace="NAMESPACE", job="SERVICE"}))[1d:1m]) == 0

@@ -38,10 +38,11 @@ groups:
       - alert: RestateCheckOutdated
         expr: |
           time() - max by (job, cluster) (restate_preflight_run_end_timestamp_seconds) > 600
+          unless time() - max by (job, cluster) (restate_preflight_run_end_timestamp_seconds) <= max by (job, cluster) (restate_preflight_run_max_age_seconds)
           or max by (job, cluster) (cluster:restate_alerts:unconfirmed{alertname="RestateCheckOutdated"})
         labels: { severity: warning }
         annotations:
-          summary: The Restate cluster {{ $labels.cluster }} has not been checked for 10 min.
+          summary: The Restate cluster {{ $labels.cluster }} is overdue for a check.
       - alert: RestateAuditFailing
         # After a restart, the series can be missing until the audit runs again.
         expr: last_over_time((min by (job, cluster, profile) (restate_preflight_audit_passed))[1d:1m]) == 0

@@ -137,6 +137,7 @@ describe('the recipe', () => {
     // Only `serve` has these, and its test looks for them.
     // The recording has no calls. The tests of the dashboard and of a weak store look for their metrics.
     expect(missing.map(([selector]) => selector).filter((one) => !/_handler_|_store_/.test(one))).toEqual([
+      'restate_preflight_run_max_age_seconds',
       'restate_preflight_audit_passed',
       'restate_preflight_serve_up',
       'restate_preflight_alert_failures_total',

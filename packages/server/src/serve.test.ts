@@ -1,6 +1,7 @@
-import { credentials, makeGenericClientConstructor, Metadata } from '@grpc/grpc-js'
+import { writeFileSync } from 'node:fs'
+import { type ClientReadableStream, credentials, makeGenericClientConstructor, Metadata } from '@grpc/grpc-js'
 import { service } from 'grpc-health-check'
-import { expect, it, vi } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { startReceiver, webhookAt } from '../test/receiver.ts'
 import { failing, reportOf } from '../test/reports.ts'
 import { eventually, explain, watchedClusterOf, settings, started, workplace } from '../test/serving.ts'
@@ -45,7 +46,6 @@ it('checks clusters and serves their health by HTTP and gRPC', { timeout: 20_000
     timeout: 10_000,
   })
   expect([await health('mail'), await health('broken')]).toEqual([503, 503])
-  // It is updated every second.
   for (const [name, status] of [
     ['shop', 'SERVING'],
     ['mail', 'NOT_SERVING'],
@@ -53,6 +53,41 @@ it('checks clusters and serves their health by HTTP and gRPC', { timeout: 20_000
     await vi.waitFor(async () => expect(await grpcStatus(server.grpc, name)).toBe(status), { timeout: 5_000 })
   expect(await grpcStatus(server.grpc, 'broken')).toBe('UNKNOWN')
   expect(await grpcStatus(server.grpc, 'shop', 'other')).toContain('UNAUTHENTICATED')
+})
+
+it('no longer knows a cluster by gRPC once a reload has removed it', { timeout: 60_000 }, async () => {
+  const { history, configFile } = workplace()
+  const shop = watchedClusterOf('shop', history, () => reportOf('shop'))
+  const mail = watchedClusterOf('mail', history, () => reportOf('mail'))
+  const setup = { explain, clusters: [shop, mail], settings: { ...settings, grpc: settings.listen } }
+  const load = async () => ({ ...setup, clusters: [shop], needRestart: [] })
+  await using server = await started(history, setup, { source: { file: configFile, load } })
+  const client = new HealthClient(server.grpc, credentials.createInsecure())
+  onTestFinished(() => client.close())
+  const watched: string[] = []
+  const stream = client['watch']?.({ service: 'mail' }) as ClientReadableStream<{ readonly status: string }>
+  stream.on('data', ({ status }: { readonly status: string }) => watched.push(status)).on('error', () => {})
+  await eventually(() => expect(watched.at(-1)).toBe('SERVING'))
+  writeFileSync(configFile, '# without mail')
+  await eventually(() => expect(watched.slice(-2)).toEqual(['SERVING', 'SERVICE_UNKNOWN']))
+  expect(await grpcStatus(server.grpc, 'mail')).toContain('NOT_FOUND')
+  await eventually(async () => expect(await grpcStatus(server.grpc, 'shop')).toBe('SERVING'))
+})
+
+it('publishes how old a result can get with its schedule', { timeout: 30_000 }, async () => {
+  const { history } = workplace()
+  const cluster = watchedClusterOf('shop', history, () => reportOf('shop'))
+  const everyMinute = { ...cluster.schedules[0], intervalMs: 60_000 }
+  await using server = await started(history, {
+    explain,
+    clusters: [{ ...cluster, schedules: [everyMinute] }],
+    settings,
+  })
+  await eventually(async () =>
+    expect(await server.text('/metrics')).toContain(
+      'restate_preflight_run_max_age_seconds{cluster="shop"} 180\n',
+    ),
+  )
 })
 
 it('waits for a running check when it stops, and ignores its result', { timeout: 20_000 }, async () => {

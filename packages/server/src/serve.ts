@@ -79,9 +79,10 @@ export const serve = async (input: ServeInput): Promise<void> => {
     ...new Set((isShared && fleet ? membersIn(fleet) : members).map(({ configuration }) => configuration)),
     outline,
   ]
+  const findMaxAgeMs = (name: string) => maxAgeIn(outlines(), watchedClusterOf(name)?.key ?? '')
   const summarize = (cluster: LiveCluster) => {
     const now = Date.parse(cluster.report?.run.endedAt ?? '') + live.ageOf(cluster.name)
-    return summaryOf(cluster, maxAgeIn(outlines(), watchedClusterOf(cluster.name)?.key ?? ''), now)
+    return summaryOf(cluster, findMaxAgeMs(cluster.name), now)
   }
   const records = recordsIn(history, watchedClusterOf, clock.now)
   const patience: Patience = isShared ? patienceWith(() => history.watch.now()) : (read) => read()
@@ -99,7 +100,7 @@ export const serve = async (input: ServeInput): Promise<void> => {
     workers: () => workersOf(members),
     assets,
     explain: (check) => setup.explain(check),
-    metrics: await metricsOf(live, self, input.takePluginErrors),
+    metrics: await metricsOf(live, self, input.takePluginErrors, findMaxAgeMs),
     notices: () => noticesOf({ self, receivers, outbox, memory, patience }),
     canWork: () => isConnected,
     isShared,

@@ -9,14 +9,18 @@ export const metricsOf = async (
   live: LiveClusters,
   self: SelfReport,
   takePluginErrors = () => 0,
+  findMaxAgeMs: (cluster: string) => number = () => 0,
 ): Promise<() => Promise<string>> => {
   const prometheus = await allClustersFormats.prometheus()
   return async () => {
     const reports = live.all().flatMap(({ report }) => report ?? [])
     self.count('plugin_errors', undefined, takePluginErrors())
-    return (
-      prometheus(allClustersReport(reports), {}) + (await auditMetrics(live.all())) + (await self.metrics())
-    )
+    return [
+      prometheus(allClustersReport(reports), {}),
+      await auditMetrics(live.all()),
+      await renderMaxAges(live.all(), findMaxAgeMs),
+      await self.metrics(),
+    ].join('')
   }
 }
 
@@ -39,6 +43,25 @@ const auditMetrics = (clusters: readonly LiveCluster[]): Promise<string> => {
         { cluster, profile },
         Number(gate.passed && Date.parse(endedAt) >= (failedAt?.get(profile) ?? 0)),
       )
+  }
+  return registry.metrics()
+}
+
+const renderMaxAges = (
+  clusters: readonly LiveCluster[],
+  findMaxAgeMs: (cluster: string) => number,
+): Promise<string> => {
+  const registry = new Registry()
+  const maxAge = new Gauge({
+    name: 'restate_preflight_run_max_age_seconds',
+    help: 'Age from which the last run is outdated, by the schedule of the cluster.',
+    labelNames: ['cluster'],
+    registers: [registry],
+  })
+  for (const { name, report } of clusters) {
+    if (report === null) continue
+    // Rules join it with the metrics of the report, so it has their label.
+    maxAge.set({ cluster: report.run.cluster ?? report.cluster.name ?? '' }, findMaxAgeMs(name) / 1_000)
   }
   return registry.metrics()
 }
