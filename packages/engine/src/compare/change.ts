@@ -7,7 +7,6 @@ import { counted, list } from '@restate-preflight/core'
 import { namedPropertyText, type Property } from '@restate-preflight/core/host'
 import type { RegistrationReport } from '../report/overview/services.ts'
 import type { AuditChange } from '../report/report.ts'
-import type { DifferenceArea } from './difference.ts'
 
 /** The kinds of changes, the most important first. Restate makes `routine` ones on its own, such as new log segments and leader epochs. */
 const changeKinds = [
@@ -24,6 +23,10 @@ const changeKinds = [
 
 /** What a change is about, in the user's terms. */
 export type ChangeKind = (typeof changeKinds)[number]
+
+/** What a difference is about. `setting` is one of the run, and `service` also stands for deployments and handlers. */
+export type DifferenceArea =
+  'setting' | 'cluster' | 'node' | 'partition' | 'log' | 'metadata-key' | 'service' | 'finding'
 
 /** One event between two states of a cluster. */
 export interface Change {

@@ -2,11 +2,7 @@ import type { ReportSchemaVersion } from '../report/report.ts'
 import type { Instant } from '@restate-preflight/core/model'
 import type { Letter } from '../report/grade.ts'
 import type { HistoryEvent } from '../report/history-report.ts'
-import type { ChangeKind, ChangeLine } from './change.ts'
-
-/** What a difference is about. `setting` is one of the run, and `service` also stands for deployments and handlers. */
-export type DifferenceArea =
-  'setting' | 'cluster' | 'node' | 'partition' | 'log' | 'metadata-key' | 'service' | 'finding'
+import type { ChangeKind, ChangeLine, DifferenceArea } from './change.ts'
 
 /** One difference. */
 export interface Difference {
