@@ -47,9 +47,11 @@ export const parseConfig = async (
     return { value: undefined, source }
   try {
     if (moduleExtensions.has(extension)) {
-      const tooSlow = () => new Error(`it was not loaded within ${limitMs} ms`)
+      const whenLate = (): never => {
+        throw new Error(`it was not loaded within ${limitMs} ms`)
+      }
       return {
-        value: await withDeadline(loadModule(file), limitMs, tooSlow),
+        value: await withDeadline(() => loadModule(file), { limitMs, whenLate }),
         source: { ...source, text: null },
       }
     }

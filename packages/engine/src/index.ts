@@ -117,4 +117,4 @@ export {
 } from './select/ban-history.ts'
 export { canForbidRestarts } from './select/plan.ts'
 export { describeOtherCluster, selectCluster } from './waive/waiver-cluster.ts'
-export { withDeadline } from './plugins/with-deadline.ts'
+export { withDeadline } from './with-deadline.ts'

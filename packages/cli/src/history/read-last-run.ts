@@ -1,4 +1,3 @@
-import { once } from 'node:events'
 import type { Settings } from '@restate-preflight/config'
 import {
   type ErrorRecord,
@@ -14,7 +13,7 @@ import {
   toErrorRecord,
   withEarlierSnapshot,
 } from '@restate-preflight/core/host'
-import type { BanHistory } from '@restate-preflight/engine'
+import { type BanHistory, withDeadline } from '@restate-preflight/engine'
 import { historyName, historyReader, openHistory } from '@restate-preflight/history'
 import { clusterOf } from './recorder.ts'
 
@@ -35,16 +34,16 @@ export const readLastRun = async (
   options: ReadOptions,
 ): Promise<BanHistory> => {
   const history = historyName(location)
-  const end = new AbortController()
-  const signal = AbortSignal.any([options.signal, end.signal])
-  const timer = setTimeout(() => end.abort(), options.timeoutMs)
-  const late = async (): Promise<never> => {
-    if (!signal.aborted) await once(signal, 'abort')
+  const whenLate = (): never => {
     const message = `${history} did not answer within ${options.timeoutMs / 1_000} s.`
     throw new PreflightError(looksLikeDatabase(location) ? 'RP1242' : 'RP1221', message, { target: history })
   }
   try {
-    const last = await Promise.race([late(), openAndRead(location, snapshot, { ...options, signal })])
+    const last = await withDeadline((signal) => openAndRead(location, snapshot, { ...options, signal }), {
+      limitMs: options.timeoutMs,
+      signal: options.signal,
+      whenLate,
+    })
     if (last?.earlier !== undefined)
       return { ...last, comparison: { history, runAt: last.earlier.endedAt, error: null } }
     const error = errorRecord('RP1224', {
@@ -54,9 +53,6 @@ export const readLastRun = async (
     return { comparison: { history, runAt: null, error } }
   } catch (error) {
     return { comparison: { history, runAt: null, error: describeFailure(error), isUnreadable: true } }
-  } finally {
-    clearTimeout(timer)
-    end.abort()
   }
 }
 

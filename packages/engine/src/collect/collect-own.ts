@@ -28,6 +28,7 @@ import {
 } from '@restate-preflight/core/host'
 import type { PlannedCollector } from '../plugins/planned-collector.ts'
 import { TimeLimitReached, withTimeLimit } from '../judge/time-limit.ts'
+import { withDeadline } from '../with-deadline.ts'
 
 /** The HTTP client of one collector, as the host opens it. */
 export interface OpenedClient extends AsyncDisposable {
@@ -75,12 +76,11 @@ export const collectOwn = async (
   const subjects = subjectsOf(per, snapshot)
   const limitMs = Math.min(collector.timeoutMs, mostMs)
   const atOnceMs = Math.min(limitMs, synchronousMs)
-  const ending = new AbortController()
   const found = new Map<string, ValueOrError>()
   let opened: OpenedClient | undefined
-  const run = async (): Promise<void> => {
-    const { client, redact } = (opened = await openClient({ fact: id, snapshot, signal: ending.signal }))
-    const base = { ...contextBase(collector, options, snapshot), http: client, signal: ending.signal }
+  const run = async (ended: AbortSignal): Promise<null> => {
+    const { client, redact } = (opened = await openClient({ fact: id, snapshot, signal: ended }))
+    const base = { ...contextBase(collector, options, snapshot), http: client, signal: ended }
     // A collector that never returns blocks everything, so it is not called for other subjects.
     let stuck: ValueOrError | undefined
     const read = async (subject: string): Promise<ValueOrError> => {
@@ -100,8 +100,12 @@ export const collectOwn = async (
       for (const subject of waiting) found.set(subject, await read(subject))
     }
     await Promise.all(Array.from({ length: maxAtOnce }, work))
+    return null
   }
-  const failure = await within(limitMs, signal, ending, id, run)
+  const whenLate = (): ErrorRecord => describeLateness(id, limitMs, signal)
+  const failure = await withDeadline<ErrorRecord | null>(run, { limitMs, signal, whenLate }).catch(
+    (error: unknown) => reasonOf(id, error),
+  )
   const redactText = opened?.redactText ?? ((text: string) => maskText(text).slice(0, maxReasonLength))
   await opened?.[Symbol.asyncDispose]()
   const gaveUpAt = instantOf(now())
@@ -148,46 +152,12 @@ const contextBase = (
   },
 })
 
-/**
- * Waits for the collector, its deadline or the end of the run, whichever comes first. Returns the reason if it did not complete, else
- * null.
- */
-const within = async (
-  limitMs: number,
-  signal: AbortSignal,
-  ending: AbortController,
-  id: string,
-  run: () => Promise<void>,
-): Promise<ErrorRecord | null> => {
-  let timer: NodeJS.Timeout | undefined
-  let onAbort = () => {}
-  const over = new Promise<ErrorRecord>((resolve) => {
-    onAbort = () =>
-      resolve(
-        signal.reason === 'deadline'
-          ? record('RP6001', id, 'the run timed out before it was collected')
-          : record('RP6002', id, 'the run was interrupted before it was collected'),
-      )
-    timer = setTimeout(
-      () => resolve(record('RP5004', id, `the collector of ${id} did not finish within ${limitMs} ms`)),
-      limitMs,
-    )
-    signal.addEventListener('abort', onAbort, { once: true })
-    if (signal.aborted) onAbort()
-  })
-  try {
-    return await Promise.race([
-      over,
-      run().then(
-        () => null,
-        (error: unknown) => reasonOf(id, error),
-      ),
-    ])
-  } finally {
-    clearTimeout(timer)
-    signal.removeEventListener('abort', onAbort)
-    ending.abort()
-  }
+const describeLateness = (id: string, limitMs: number, signal: AbortSignal): ErrorRecord => {
+  if (!signal.aborted)
+    return record('RP5004', id, `the collector of ${id} did not finish within ${limitMs} ms`)
+  return signal.reason === 'deadline'
+    ? record('RP6001', id, 'the run timed out before it was collected')
+    : record('RP6002', id, 'the run was interrupted before it was collected')
 }
 
 type ValueOrError = { readonly value: Json } | { readonly error: ErrorRecord }

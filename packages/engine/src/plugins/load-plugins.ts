@@ -6,8 +6,8 @@ import { PreflightError, type Plugin } from '@restate-preflight/core'
 import { acceptPlugin, codeOf, messageOf, unloadableOnThisNode } from '@restate-preflight/core/host'
 import { isVersionRange } from '../judge/applies.ts'
 import { TimeLimitReached, withTimeLimit } from '../judge/time-limit.ts'
+import { withDeadline } from '../with-deadline.ts'
 import { importFile } from './import-file.ts'
-import { withDeadline } from './with-deadline.ts'
 import { stackPosition } from './stack-position.ts'
 
 /** A plugin in the configuration: a package name, a path relative to the configuration file, or the plugin object. */
@@ -115,7 +115,10 @@ const importWithin = async (
     if (!isAsyncModule(error)) throw loadFailure(specifier, file, error)
   }
   try {
-    return await withDeadline(importFile(file), limitMs, () => tooSlow(specifier, limitMs))
+    const whenLate = (): never => {
+      throw tooSlow(specifier, limitMs)
+    }
+    return await withDeadline(() => importFile(file), { limitMs, whenLate })
   } catch (error) {
     throw PreflightError.is(error) ? error : loadFailure(specifier, file, error)
   }
