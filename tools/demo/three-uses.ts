@@ -1,7 +1,8 @@
 import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import type { LocalCluster } from '@restate-preflight/local-cluster'
-import { openShop, type Shop } from './shop.ts'
+import { developerAt, type LocalCluster, serveServices } from '@restate-preflight/local-cluster'
+import { type Caller, openShop } from '@restate-preflight/local-cluster/harness'
+import { service } from '@restatedev/restate-sdk'
 import { dim, say, type Terminal } from './terminal.ts'
 
 const root = join(import.meta.dirname, '../..')
@@ -27,9 +28,13 @@ export const showThreeUses = async (
   )
   await cluster.provision()
   await cluster.waitUntilServing({ settled: true })
-  const shop = resources.use(await openShop(cluster.node('n1')))
+  const shop = resources.use(openShop(developerAt(cluster.node('n1')), [createPayments(false)]))
+  await shop.release()
+  const caller = shop.keepCalling(250)
+  const next = await shop.serve()
+  const hidden = resources.use(await serveServices([createPayments(true)]))
   const restate = `RESTATE_ADMIN_URL=${adminUrl} restate --yes`
-  const deploy = `#!/bin/sh\n${restate} deployments register ${shop.nextUri} > deploy.log 2>&1 && echo 'Deployed the next version of Cart and Payments.'\n`
+  const deploy = `#!/bin/sh\n${restate} deployments register ${next.uri} > deploy.log 2>&1 && echo 'Deployed the next version of Cart and Payments.'\n`
   await writeFile(join(terminal.folder, 'deploy.sh'), deploy, { mode: 0o755 })
   await terminal.type(gate)
 
@@ -42,10 +47,10 @@ export const showThreeUses = async (
   await terminal.type('cat restate-preflight.config.yaml')
   await terminal.type(gate, 1)
   await terminal.capture(`${restate} services config patch Payments --public false`)
-  await terminal.capture(`${restate} deployments register ${shop.privateUri}`)
+  await terminal.capture(`${restate} deployments register ${hidden.uri}`)
   say(dim('\n   The demo runs that command, and releases Payments with ingressPrivate.'))
 
-  await showAudit(cluster, terminal, shop)
+  await showAudit(cluster, terminal, caller)
 
   terminal.showStep('A node is killed, and the gate refuses to deploy.')
   await cluster.node('n3').kill()
@@ -55,10 +60,17 @@ export const showThreeUses = async (
   await copyFile(join(terminal.folder, 'report.html'), reportFile)
 }
 
+const createPayments = (isPrivate: boolean) =>
+  service({
+    name: 'Payments',
+    handlers: { charge: async () => undefined },
+    options: isPrivate ? { ingressPrivate: true } : {},
+  })
+
 const configuration = `plugins: [./rules.ts]
 `
 
-const showAudit = async (cluster: LocalCluster, terminal: Terminal, { calls }: Shop): Promise<void> => {
+const showAudit = async (cluster: LocalCluster, terminal: Terminal, { calls }: Caller): Promise<void> => {
   const audit = `restate-preflight check audit --record -s ${cluster.node('n1').address}`
   terminal.showStep(
     'An audit finds damaged metadata while all calls still succeed.',

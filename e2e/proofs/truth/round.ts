@@ -7,13 +7,19 @@ import {
   type CounterService,
   groupOf,
   type Intervention,
+  openShop,
 } from '@restate-preflight/local-cluster/harness'
 import { inject, undo, type Stage } from './faults.ts'
 import { describeFault, plannedMs, warmUpMs, type Round, type Step } from './schedule.ts'
 import { callServices } from './service-calls.ts'
-import { breakServices, requestLimit, type ServiceFault, type ServiceStage } from './service-faults.ts'
+import {
+  breakServices,
+  ledger,
+  requestLimit,
+  type ServiceFault,
+  type ServiceStage,
+} from './service-faults.ts'
 import { blipMs, type Breakage } from './service-verdicts.ts'
-import { openShop } from './shop.ts'
 import { watch, type Judged, type WatchSetting, type Watcher } from './watch.ts'
 import { serveUnusualServices } from './workloads.ts'
 
@@ -60,7 +66,8 @@ export const play = async (round: Round, name: string, setting: Setting): Promis
   })
   await using unusual = await serveUnusualServices()
   await developer.register(unusual)
-  await using shop = await openShop(developer)
+  await using shop = openShop(developer, [ledger])
+  await shop.release()
   const ingresses = cluster.nodes.filter((node) => roles[node.name]?.includes('http-ingress'))
   await using callers = callAll(ingresses, partitions)
   await using serviceCallers = callServices(ingresses, developer, setting.random)

@@ -1,7 +1,24 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Developer, LocalNode } from '@restate-preflight/local-cluster'
-import { TerminalError } from '@restatedev/restate-sdk'
-import { shopServices, workingDatabase, type Bug, type Shop, type Surroundings } from './shop.ts'
+import {
+  type Bug,
+  type Shop,
+  type Surroundings,
+  workingDatabase,
+} from '@restate-preflight/local-cluster/harness'
+import { object, type ObjectContext, TerminalError } from '@restatedev/restate-sdk'
+
+/** The services that the proof breaks. */
+const shopServices = ['Cart', 'Ledger'] as const
+
+export const ledger = object({
+  name: 'Ledger',
+  handlers: {
+    post: async (context: ObjectContext) => context.set('posted', true),
+    /** Keeps its key for ever, because the awakeable is never completed. */
+    close: async (context: ObjectContext) => context.awakeable().promise,
+  },
+})
 
 export interface ServiceStage {
   readonly shop: Shop

@@ -5,10 +5,9 @@ import {
   developerAt,
   type LocalCluster,
   type RunnableVersion,
-  serveServices,
   startCluster,
 } from '@restate-preflight/local-cluster'
-import { type Context, service } from '@restatedev/restate-sdk'
+import { openShop } from '@restate-preflight/local-cluster/harness'
 import { expect, vi } from 'vitest'
 import { eventually } from '../../src/eventually.ts'
 import { apartFromPace, preflight } from '../../src/preflight.ts'
@@ -42,8 +41,6 @@ export interface BatchShop extends Shop {
   releaseGeneratedSchema(): Promise<string>
 }
 
-const cart = service({ name: 'Cart', handlers: { add: (context: Context) => context.run('price', () => 1) } })
-
 export const startShop = async (
   { version, nodes, partitions = 4, env = {}, hasRegions }: Layout,
   running: AsyncDisposableStack,
@@ -54,17 +51,14 @@ export const startShop = async (
   // The queries of this wait need memory, and a single node has no leaders to move.
   if (nodes > 1) await cluster.waitUntilServing()
   const developer = developerAt(cluster.node('n1'))
-  const endpoint = running.use(await serveServices([cart]))
+  const shop = running.use(openShop(developer))
+  const endpoint = await shop.serve()
   await vi.waitFor(() => developer.register(endpoint), eventually)
   const callEverywhere = () =>
     Promise.all(Array.from({ length: 10 * partitions }, () => developer.call('Cart/add')))
   await vi.waitFor(callEverywhere, eventually)
-  const results: Promise<unknown>[] = []
-  const caller = running.adopt(
-    setInterval(() => results.push(developer.call('Cart/add').catch(String)), 500),
-    clearInterval,
-  )
-  const next = running.use(await serveServices([cart]))
+  const caller = shop.keepCalling(500)
+  const next = await shop.serve()
   return {
     cluster,
     developer,
@@ -77,10 +71,7 @@ export const startShop = async (
       const { exitCode, stdout, stderr } = await preflight(args, { ...options, program })
       return { exitCode, text: `${stdout} ${stderr}`.replaceAll(/\s+/g, ' ') }
     },
-    endCalls: () => {
-      clearInterval(caller)
-      return Promise.all(results)
-    },
+    endCalls: () => caller.end(),
   }
 }
 

@@ -100,7 +100,7 @@ describe.skipIf(lacksEarlier())('this build, next to an earlier release', () => 
         throw new TerminalError('no price')
       }
       await shop.developer.register(
-        running.use(await serveServices([service({ name: 'Cart', handlers: { add } })])),
+        running.use(await serveServices([service({ name: 'Cart', handlers: { add, view: add } })])),
       )
       for (let call = 0; call < 40; call++) await expect(shop.developer.call('Cart/add')).rejects.toThrow()
     }
