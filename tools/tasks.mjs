@@ -3,6 +3,8 @@
  * It can also be a function of the options.
  * A task with a `phase` prints that line, and its own output only after a failure.
  * A group has named tasks instead, and `about` is the line that lists one.
+ *
+ * These are not targets of nx, which turns each exit code into 1, and kills a task 5 s after Ctrl-C, while it may still stop its servers.
  */
 const source = 'node --conditions=@restate-preflight/source'
 
