@@ -72,7 +72,7 @@ describe('files', () => {
     const dead = tracked
       .filter((file) => file.endsWith('.md'))
       .flatMap((file) =>
-        [...read(file).matchAll(/\]\((?![a-z]+:|#)([^)#\s]+)/gu)]
+        [...read(file).matchAll(/(?<!\\)\]\((?![a-z]+:|#)([^)#\s]+)/gu)]
           .map(([, link = '']) => link)
           .filter((link) => !isThere(join(dirname(file), link).replace(/\/$/u, '')))
           .map((link) => `${file}: ${link}`),

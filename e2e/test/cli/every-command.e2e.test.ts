@@ -51,8 +51,13 @@ describe(`three nodes in ${selectedDriver()}`, () => {
   afterAll(() => cluster.stop())
 
   it('pass once they are provisioned', async () => {
-    await run(`status ${at}`, 0, /not provisioned/)
-    await run(`metadata list ${at}`, 3, /^\? There is no metadata yet: .* restatectl .*provision/)
+    const status = await run(`status ${at}`, 0, /not provisioned/)
+    const list = await run(
+      `metadata list ${at}`,
+      3,
+      /^\? There is no metadata yet: .* to be provisioned.* → /,
+    )
+    expect(status).toContain(list.split(' → ')[1])
     await cluster.provision({ partitions: 2 })
     await cluster.waitUntilServing()
     await run(`wait --for serving --timeout 2m ${at}`, 0, /serving/)

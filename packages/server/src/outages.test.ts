@@ -241,8 +241,8 @@ describe('a release that breaks a handler', () => {
   })
 })
 
-describe('an event shows its peak', () => {
-  it('of stalled partitions', async () => {
+describe('an event', () => {
+  it('shows the peak of stalled partitions', async () => {
     const [few, many] = [
       await reportOf('shop', failing()),
       await reportOf('shop', failing().unanswered('N1', [0, 1, 2, 3]).unanswered('N2', [0, 1, 2, 3])),
@@ -254,14 +254,14 @@ describe('an event shows its peak', () => {
     )
   })
 
-  it('of a finding, also if a smaller number is worse', async () => {
+  it('shows a finding as it was at that time, not as later runs saw it', async () => {
     const [finding = expect.unreachable()] = (await reportOf('shop', failing())).findings
     const healthy = await shop()
     const runs = [9, 2, 5, 7].map((free) => ({
       ...healthy,
       findings: [{ ...finding, targets: [], summary: `${free}% of the disk is free`, magnitude: 100 - free }],
     }))
-    expect((await shownAfter(...runs)).events).toEqual(['12:00:00 run-0 2% of the disk is free (ongoing)'])
+    expect((await shownAfter(...runs)).events).toEqual(['12:00:00 run-0 9% of the disk is free (ongoing)'])
   })
 })
 

@@ -11,6 +11,7 @@ import type { Member, NodeMetrics, U64 } from '@restate-preflight/core/model'
 import type { MetricReport, MetricUnit, NodeReport, Report, ServiceReport } from '@restate-preflight/engine'
 import { trafficMetrics } from './traffic-metrics.ts'
 import { errorCodesIn } from './error-codes.ts'
+import { type LogReading, longestLogs, lsns } from './log-positions.ts'
 
 interface Metric<Reading> {
   readonly title: string
@@ -29,11 +30,6 @@ interface NodeReading extends ClusterReading {
   readonly node: NodeReport
   readonly metrics: NodeMetrics | undefined
   readonly member: Member | undefined
-}
-
-interface LogReading {
-  readonly id: number
-  readonly records: number
 }
 
 const clusterMetrics = {
@@ -363,41 +359,6 @@ const fileBytesOf = (
   )
 
 const maxOf = (values: readonly number[]): number | null => (values.length === 0 ? null : Math.max(...values))
-
-/** The highest LSN that a replica reports, by partition. */
-const lsns = (
-  snapshot: Snapshot | undefined,
-  of: 'lastAppliedLsn' | 'archivedLsn',
-): ReadonlyMap<number, number> => {
-  const highest = new Map<number, number>()
-  for (const view of valuesIn(snapshot, facts.clusterState))
-    for (const node of view.nodes)
-      for (const replica of node.state === 'alive' ? node.partitions : []) {
-        const lsn = replica[of]
-        if (lsn !== null)
-          highest.set(replica.partitionId, Math.max(Number(lsn), highest.get(replica.partitionId) ?? 0))
-      }
-  return highest
-}
-
-/** A cluster can have thousands of logs. Those that fill a disk are among the longest. */
-const maxLogs = 10
-
-/** Restate reports the size of logs neither in bytes nor with their last record, so they end with the last record that was applied. */
-const longestLogs = (snapshot: Snapshot | undefined): readonly LogReading[] => {
-  if (snapshot === undefined) return []
-  const applied = lsns(snapshot, 'lastAppliedLsn')
-  const trimPoints = valuesOf(snapshot, facts.trimPoint)
-  return (valueOf(snapshot, facts.partitionTable)?.partitions ?? [])
-    .flatMap(({ id, logId }) => {
-      const [end, trimPoint] = [applied.get(id), trimPoints.get(String(id))]
-      return end === undefined || trimPoint === undefined
-        ? []
-        : [{ id: logId, records: end - Number(trimPoint) }]
-    })
-    .toSorted((a, b) => b.records - a.records)
-    .slice(0, maxLogs)
-}
 
 /** `leaders N1` for a node, `log-length 12` for a log, `nodes-serving` for the cluster. */
 export type Numbers = Readonly<Record<string, number>>

@@ -35,7 +35,7 @@ export const lifecycleGoesForward = defineCheck({
       fix: [
         'Compare the addresses with those of the earlier snapshot.',
         {
-          text: 'If this cluster is meant to answer here, accept it. The finding ends after a day:',
+          text: 'If this cluster is meant to answer here, accept it, with your reason as <TEXT>. The finding ends after a day:',
           command: preflight('waiver', 'add', otherCluster, '--for', '1d', '--reason', '<TEXT>'),
         },
         'Otherwise, stop writing, and find out who provisioned the cluster again.',
