@@ -6,7 +6,7 @@ import {
   type WaivedBy,
   worstSeverity,
 } from '@restate-preflight/core/host'
-import { covers, overlaps, type Waiver } from './waiver.ts'
+import { covers, overlaps, type Waivable, type Waiver } from './waiver.ts'
 
 /** The properties of a finding that waivers use. */
 interface Coverable {
@@ -39,7 +39,12 @@ export const coverOf = <E extends Coverable>(
   causesOf: (entry: E) => readonly E[],
   waivers: readonly Waiver[],
 ): Cover<E> => {
-  const claims = waivers.flatMap((waiver) => claimsOf(waiver, entries))
+  const findings = entries.map((entry): Subject<E> => {
+    const { message, key, targets } = entry.draft
+    return { check: entry.check, message, key, targets, entry }
+  })
+  const claimsByWaiver = new Map(waivers.map((waiver) => [waiver, claimsOf(waiver, findings)]))
+  const claims = [...claimsByWaiver.values()].flat()
   const alone = claims.filter((claim) => excess(claim, ({ severity }) => severity) === null)
   const gravity = gravityWith(entries, causesOf, new Set(alone.flatMap((claim) => claim.entries)))
   const reasons = new Map(claims.map((claim) => [claim, excess(claim, gravity)]))
@@ -52,10 +57,10 @@ export const coverOf = <E extends Coverable>(
   return {
     waiverOf: (entry) => chosen.get(entry) ?? null,
     outgrown: (waiver) => [
-      ...claims.flatMap((claim) => (claim.waiver === waiver ? (reasons.get(claim) ?? []) : [])),
-      ...beyond(waiver, entries),
+      ...(claimsByWaiver.get(waiver) ?? []).flatMap((claim) => reasons.get(claim) ?? []),
+      ...beyond(waiver, findings),
     ],
-    isMatched: (waiver) => claims.some((claim) => claim.waiver === waiver),
+    isMatched: (waiver) => (claimsByWaiver.get(waiver) ?? []).length > 0,
   }
 }
 
@@ -74,10 +79,15 @@ interface WaiverMatch<E> {
   readonly entries: readonly E[]
 }
 
-const claimsOf = <E extends Coverable>(waiver: Waiver, entries: readonly E[]): readonly WaiverMatch<E>[] => {
-  const covered = entries.filter(({ check, draft }) => covers(waiver, { check, ...draft }))
-  const groups = Map.groupBy(covered, ({ check, draft }) => `${check} ${draft.message}`)
-  return [...groups.values()].map((own) => ({ waiver, entries: own }))
+/** A finding as waivers see it. */
+interface Subject<E> extends Waivable {
+  readonly entry: E
+}
+
+const claimsOf = <E>(waiver: Waiver, findings: readonly Subject<E>[]): readonly WaiverMatch<E>[] => {
+  const covered = findings.filter((finding) => covers(waiver, finding))
+  const groups = Map.groupBy(covered, ({ check, message }) => `${check} ${message}`)
+  return [...groups.values()].map((own) => ({ waiver, entries: own.map(({ entry }) => entry) }))
 }
 
 /** How the findings of a claim exceed what the waiver accepts; null if they do not. */
@@ -99,12 +109,9 @@ const excess = <E extends Coverable>(
 }
 
 /** Findings about a target of the waiver and also about other targets. */
-const beyond = <E extends Coverable>(waiver: Waiver, entries: readonly E[]): readonly string[] =>
-  entries
-    .filter(({ check, draft }) => {
-      const finding = { check, ...draft }
-      return overlaps(waiver, finding) && !covers(waiver, finding)
-    })
+const beyond = (waiver: Waiver, findings: readonly Waivable[]): readonly string[] =>
+  findings
+    .filter((finding) => overlaps(waiver, finding) && !covers(waiver, finding))
     .map(({ check }) => `${check} affects more targets than the waiver accepts`)
 
 /** The severity of a finding including the consequences that do not also follow from a finding that counts. */

@@ -66,8 +66,11 @@ export const covers = (waiver: Waiver, finding: Waivable): boolean =>
 export const overlaps = (waiver: Waiver, finding: Waivable): boolean =>
   isOfKind(waiver, finding) && finding.targets.some((target) => isAbout(waiver, target))
 
-const isOfKind = (waiver: Waiver, { check, message, key }: Waivable): boolean => {
-  if (!concernsCheck(waiver, check)) return false
+/** The check is compared last, because that takes longest. */
+const isOfKind = (waiver: Waiver, finding: Waivable): boolean =>
+  hasMessageAndKey(waiver, finding) && concernsCheck(waiver, finding.check)
+
+const hasMessageAndKey = (waiver: Waiver, { message, key }: Waivable): boolean => {
   if (waiver.message === null) return true
   if (waiver.message === message) return waiver.key === key
   // A later message can have keys although the earlier one had none.
