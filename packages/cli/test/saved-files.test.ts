@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import type { FileLimits } from '@restate-preflight/config'
 import { afterAll, describe, expect, it } from 'vitest'
-import { readSavedFile } from '../src/saved/read-saved-file.ts'
+import { readSavedFile, verifyReadable } from '../src/saved/read-saved-file.ts'
 import { readRecording } from '../src/connect/source.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'saved-'))
@@ -83,5 +83,21 @@ describe('a saved file is refused', () => {
     await expect(readSavedFile(fileWith(content), small)).rejects.toThrow(
       `exceeds the limit for a test: ${limit}.`,
     )
+  })
+})
+
+describe('a snapshot is only written if it can be read again', () => {
+  const limits = { kind: 'a snapshot', bytes: 2 ** 20, values: 1_000 }
+  it.each([
+    ['an ordinary one', JSON.stringify({ nodes: [1, 2, 3] }), true],
+    ['one with too many bytes', JSON.stringify('ü'.repeat(600_000)), false],
+    ['one with too many values', JSON.stringify(Array.from({ length: 2_000 }, () => 1)), false],
+    ['one that is nested too deeply', `${'['.repeat(101)}${']'.repeat(101)}`, false],
+  ])('%s', async (_, content, isReadable) => {
+    const [read, written] = await Promise.allSettled([
+      readSavedFile(fileWith(content), limits),
+      Promise.resolve().then(() => verifyReadable(content, 'a.json', limits)),
+    ])
+    expect([read.status, written.status]).toEqual(Array(2).fill(isReadable ? 'fulfilled' : 'rejected'))
   })
 })

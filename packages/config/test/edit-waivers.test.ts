@@ -67,6 +67,27 @@ describe('a waiver is added', () => {
     expect(failure(() => withWaivers(text, file, [{ ...entry, ...change }], context))).toBe(message)
   })
 
+  it.each([
+    ['too many waivers', 999, {}, '1,000 waivers'],
+    ['too many bytes', 400, { reason: 'ü'.repeat(1_400) }, '1 MiB'],
+    [
+      'too many values',
+      400,
+      { targets: Array.from({ length: 80 }, (_, id) => `log=${id}`) },
+      '30,000 values',
+    ],
+  ])('but not if the file would have %s to be read again', (_, count, change, limit) => {
+    const entries = Array.from({ length: count }, (_, index) => ({ ...entry, ...change, id: `w${index}` }))
+    expect(failure(() => withWaivers(text, file, entries, context))).toBe(
+      `RP1026 After this change, waivers.yaml exceeds the limit for a waiver file: ${limit}. The file is unchanged.`,
+    )
+  })
+
+  it('up to the limit', () => {
+    const entries = Array.from({ length: 998 }, (_, index) => ({ ...entry, id: `w${index}` }))
+    expect(readWaivers(withWaivers(text, file, entries, context), file, context).waivers).toHaveLength(1_000)
+  })
+
   it('but not to another kind of file', () => {
     expect(failure(() => withWaivers('- id: a\n', file, [entry], context))).toMatch(/^RP1014 /)
   })

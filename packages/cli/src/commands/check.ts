@@ -113,8 +113,10 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     const failures = await publishReport(outputs, report, { flags, plugins: prepared.plugins })
     await sayResult(outputs, report, { flags, failures })
     // Last, because an error must not prevent the reports.
-    if (flags['save-snapshot'] !== undefined)
-      writeOutput(`${JSON.stringify(recording)}\n`, flags['save-snapshot'])
+    const file = flags['save-snapshot']
+    if (file === undefined) return
+    const { verifyReadable } = await import('../saved/read-saved-file.ts')
+    writeOutput(verifyReadable(`${JSON.stringify(recording)}\n`, file), file)
   }
 
   private async checkAll(

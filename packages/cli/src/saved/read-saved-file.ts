@@ -34,6 +34,17 @@ export const readSavedFile = async (file: string, limits: FileLimits = savedLimi
   })
 }
 
+/**
+ * Returns the text of a snapshot or capture, unless `readSavedFile` would refuse it on every machine.
+ * @throws PreflightError RP1026
+ */
+export const verifyReadable = (text: string, file: string, limits: FileLimits = savedLimits): string => {
+  if (Buffer.byteLength(text) > limits.bytes)
+    throw pastLimit(file, limits, limits.bytes / mebibyte, 'MiB unpacked')
+  checkJsonLimits(text, file, limits)
+  return text
+}
+
 /** Null if the file or its content has more than `maxBytes`. */
 const readUnpacked = async (file: string, maxBytes: number): Promise<Buffer | null> => {
   try {

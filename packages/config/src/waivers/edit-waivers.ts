@@ -1,6 +1,7 @@
 import { PreflightError } from '@restate-preflight/core'
+import { mebibyte, pastLimit, waiverLimits } from '../file/limits.ts'
 import { formatPath } from '../validation/refusal.ts'
-import { readWaivers, waiversVersion } from './read-waivers.ts'
+import { maxWaivers, readWaivers, waiversVersion } from './read-waivers.ts'
 import { waiverMistakes, type WaiverContext } from './waiver-entry.ts'
 import { type Alias, type Document, isSeq, type Node, visit, type YAMLSeq } from 'yaml'
 
@@ -9,7 +10,8 @@ export type WaiverFields = Readonly<Record<string, unknown>> & { readonly id: st
 
 /**
  * Appends waivers to the text of a waiver file. Comments and the order are kept.
- * @throws PreflightError RP1014 if the file is invalid, RP1015 if an entry is invalid or its ID already exists.
+ * @throws PreflightError RP1014 if the file is invalid, RP1015 if an entry is invalid or its ID already exists, RP1026 if the file
+ * would exceed a limit.
  */
 export const withWaivers = (
   text: string,
@@ -18,6 +20,8 @@ export const withWaivers = (
   context: WaiverContext,
 ): string => {
   const { document, waivers } = readWaivers(text, file, context)
+  if (waivers.length + entries.length > maxWaivers)
+    throw refuseChange(pastLimit(file, waiverLimits, maxWaivers, 'waivers'))
   const taken = new Set(waivers.map(({ id }) => id))
   const mistakes = entries.flatMap((entry) => {
     const own = waiverMistakes(entry, context).map(({ path, reason }) =>
@@ -29,7 +33,7 @@ export const withWaivers = (
   if (document.contents === null) document.set('version', waiversVersion)
   if (waivers.length === 0) document.set('waivers', document.createNode(entries))
   else for (const entry of entries) listIn(document, file).add(document.createNode(entry))
-  return printed(document, text)
+  return verifyReadable(printed(document, text), file, context)
 }
 
 /**
@@ -54,7 +58,7 @@ export const withoutWaivers = (
   visit(document, {
     Alias: (_, alias) => (alias.resolve(document) === sources.get(alias) ? undefined : sources.get(alias)),
   })
-  return printed(document, text)
+  return verifyReadable(printed(document, text), file, context)
 }
 
 /** The list that is written under `waivers`. */
@@ -69,3 +73,21 @@ const listIn = (document: Document, file: string): YAMLSeq => {
 /** Reasons are sentences and should stay on one line. The file keeps its line endings. */
 const printed = (document: Document, original: string): string =>
   document.toString({ lineWidth: 0 }).replaceAll(/\r?\n/g, original.includes('\r\n') ? '\r\n' : '\n')
+
+/** A file that we have written must never be refused, because no command could then change it back. */
+const verifyReadable = (text: string, file: string, context: WaiverContext): string => {
+  try {
+    if (Buffer.byteLength(text) > waiverLimits.bytes)
+      throw pastLimit(file, waiverLimits, waiverLimits.bytes / mebibyte, 'MiB')
+    readWaivers(text, file, context)
+    return text
+  } catch (error) {
+    throw PreflightError.is(error) && error.code === 'RP1026' ? refuseChange(error) : error
+  }
+}
+
+const refuseChange = ({ message, target }: PreflightError): PreflightError =>
+  new PreflightError('RP1026', `After this change, ${message} The file is unchanged.`, {
+    ...(target !== null && { target }),
+    fix: 'Accept a check with many findings as a whole, with `restate-preflight waiver add --check CHECK`. Then add the others.',
+  })

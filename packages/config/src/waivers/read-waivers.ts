@@ -19,7 +19,7 @@ export interface ParsedWaivers extends WaiverSet {
 export const waiversVersion = 1
 
 /** With more waivers, change the settings of the checks instead. */
-const maxWaivers = 1_000
+export const maxWaivers = 1_000
 
 /**
  * Parses a waiver file or a baseline.

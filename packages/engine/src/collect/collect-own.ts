@@ -20,6 +20,7 @@ import {
   fileThatCreated,
   instantOf,
   maskText,
+  measureJson,
   messageOf,
   messageWithPlace,
   plainJson,
@@ -63,6 +64,8 @@ const mostMs = 60_000
 /** How long a collector may run before it first awaits something. After that, nothing can interrupt it. */
 const synchronousMs = 2_000
 const maxBytes = 256 << 10
+/** Snapshots and reports contain the value, and may have 100 levels. */
+const maxDepth = 80
 const maxReasonLength = 2_000
 const maxAtOnce = 8
 
@@ -175,6 +178,7 @@ const keepable = (
     const text = plainJson(value)
     if (typeof text !== 'string') return refused('is not JSON')
     if (text.length > maxBytes) return refused(`has ${text.length} characters; the maximum is ${maxBytes}`)
+    if (measureJson(text).depth > maxDepth) return refused(`is nested more than ${maxDepth} levels deep`)
     return { value: redact(JSON.parse(text) as Json, secrets) }
   } catch (error) {
     return refused(`cannot be stored: ${messageOf(error)}`)

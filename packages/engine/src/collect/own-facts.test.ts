@@ -181,6 +181,11 @@ describe('facts of plugins', () => {
     ],
     ['returns a circular value', async () => circular as Json, /^RP5006 .*cannot be stored: /],
     ['returns a function', async () => (() => 1) as unknown as Json, /^RP5006 .*not JSON$/],
+    [
+      'returns more levels than a saved report may have',
+      async () => JSON.parse(`${'['.repeat(99)}${']'.repeat(99)}`) as Json,
+      /^RP5006 .*nested more than 80 levels deep$/,
+    ],
     ['returns too much', async () => 'x'.repeat(300_000), /^RP5006 .*300002 characters/],
   ]
   it.each(broken)('are unavailable if their collector %s', async (_, read, message) => {

@@ -7,18 +7,19 @@ export const named = (
   id?: string,
 ): readonly (Fields & { readonly id: string })[] => {
   const used = new Set(taken)
+  const numbers = new Map<string, number>()
+  const findUnused = (name: string): string => {
+    const numbered = (number: number) => (number === 1 ? name : `${name}-${number}`)
+    let number = numbers.get(name) ?? 1
+    while (used.has(numbered(number))) number += 1
+    numbers.set(name, number)
+    return numbered(number)
+  }
   return subjects.map((subject) => {
-    const name = id ?? unused(nameOf(subject), used)
+    const name = id ?? findUnused(nameOf(subject))
     used.add(name)
     return { id: name, ...subject }
   })
-}
-
-const unused = (name: string, used: ReadonlySet<string>): string => {
-  const numbered = (number: number) => (number === 1 ? name : `${name}-${number}`)
-  let number = 1
-  while (used.has(numbered(number))) number += 1
-  return numbered(number)
 }
 
 /** `node-alive-N3`, from the fingerprint or from check and targets. */
