@@ -16,7 +16,7 @@ import { type CallScope, windowSeconds } from './outcome-queries.ts'
 import { openCallersIn, outcomesIn } from './outcomes.ts'
 import { withPositions } from './positions.ts'
 import { maxRows, queries } from './queries.ts'
-import { restMs } from './query-budget.ts'
+import { owedMs } from './query-budget.ts'
 import { type CallRead, idleIn, readCalls, readGroups, sampleCalls } from './read-calls.ts'
 import { deploymentsIn, registeredServicesIn, subscriptionsIn } from './registry.ts'
 import { amountOfCalls, maxScanned, retainedIn, type Sample } from './sample.ts'
@@ -75,7 +75,7 @@ export const serviceReads = (
   const subscriptions = once(async () => subscriptionsIn(await client.get('/subscriptions', signal)))
   const hasScheduler = hasAbility(api.version, 'scheduler')
   const read = once(async (): Promise<CallRead> => {
-    if (calls === 'if-few' && restMs(client.url) > 1_000)
+    if (calls === 'if-few' && owedMs(client.url) > 1_000)
       throw new PreflightError('RP4023', 'the last queries were slow')
     const hasCounters = hasAbility(api.version, 'queue-counters')
     const [registered, amount] = await Promise.all([

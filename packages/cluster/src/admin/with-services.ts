@@ -116,7 +116,8 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
     )
     const opening = open(snapshot, given, signal, early)
     const reads = opening.then(({ client, api }) => {
-      const own = serviceReads(withBudget(client), api, asked, signal)
+      const budgeted = withBudget(client)
+      const own = serviceReads(budgeted, api, asked, signal)
       const invocations = once(own.invocations)
       const afterCounts = (): Promise<AdminApi> =>
         invocations().then(
@@ -126,7 +127,7 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
       return {
         ...own,
         ...(names.includes('invocations') && { invocations, adminApi: afterCounts }),
-        storedCalls: () => readStoredCalls(withBudget(client), snapshot, signal),
+        storedCalls: () => readStoredCalls(budgeted, snapshot, signal),
       }
     })
     const unavailable = (name: FactName, error: unknown): Fact<never> => ({
