@@ -27,7 +27,7 @@ it('shows the number of replayed calls while it keeps changing', () => {
   const texts: string[] = []
   using progress = showProgress({ isTerminal: true, width: 80, color: false }, (text) => texts.push(text))
   for (const done of [1, 2, 3]) {
-    progress.replayed(done, 9)
+    progress.counting('replaying the open calls', done, 9)
     vi.advanceTimersByTime(40)
   }
   expect(texts).toEqual(['\r\u001b[2Kreplaying the open calls (3 of 9 done)'])

@@ -15,8 +15,8 @@ export interface Progress extends Disposable {
   reading(): void
   /** Shows how many of several clusters have been read. */
   clusters(done: number, all: number): void
-  /** Shows how many calls have been replayed. */
-  replayed(done: number, all: number): void
+  /** Shows how many of many quick steps are done, for example `replaying the open calls`. */
+  counting(activity: string, done: number, all: number): void
   /** Shows a text that changes while a task runs. */
   showing(text: () => string): void
   done(): void
@@ -33,8 +33,8 @@ export const showProgress = (
   let timer: NodeJS.Timeout | undefined
   let until = 0
   let shown: (() => string) | undefined
-  let calls = ''
-  const replayText = () => `replaying the open calls (${calls} done)`
+  let counted = ''
+  const showCount = () => counted
   // A wrapped line could not be cleared.
   const write = (text: string) => writeRaw(`\r\u001b[2K${printable(text).slice(0, width - 1)}`)
   const done = () => {
@@ -60,10 +60,10 @@ export const showProgress = (
       })
     },
     clusters: (count, all) => start(() => `reading the clusters (${count} of ${all} done)`),
-    replayed: (count, all) => {
-      calls = `${count} of ${all}`
-      // Restarting the timer for each call would keep it from firing.
-      if (shown !== replayText) start(replayText)
+    counting: (activity, count, all) => {
+      counted = `${activity} (${count} of ${all} done)`
+      // Restarting the timer for each step would keep it from firing.
+      if (shown !== showCount || timer === undefined) start(showCount)
     },
     settling: ([first = '', ...others], ms) => {
       until = performance.now() + ms

@@ -1,13 +1,14 @@
+import { setImmediate } from 'node:timers/promises'
 import { knownAt } from '../rules/follow.ts'
 import { parsed } from '../rules/pack.ts'
 import { accessTo, type HistoryOptions } from './access.ts'
+import { copyRuns } from './copy-runs.ts'
 import { addAlert, alertStateRows } from '../store/alerts.ts'
 import { recordedClusters, saveCluster } from '../store/clusters.ts'
 import type { Access, StoreContext } from '../store/database.ts'
 import type { RecordedCluster } from '../store/history.ts'
 import { listLatest, replaceLatest } from '../store/latest.ts'
-import { followRun, periodsOf, savePeriods } from '../store/periods.ts'
-import { insertRun, runsAfter } from '../store/runs.ts'
+import { periodsOf, savePeriods } from '../store/periods.ts'
 
 /** What was copied of a cluster. */
 export interface CopiedCluster {
@@ -17,6 +18,14 @@ export interface CopiedCluster {
   readonly known: number
 }
 
+export interface CopyOptions extends HistoryOptions {
+  /** Called whenever more runs of a cluster are in the target. */
+  readonly onProgress?: (cluster: string, done: number, all: number) => void
+}
+
+/** The rows of one statement. */
+const pageSize = 200
+
 /**
  * Adds everything in one history to another one, and yields each cluster when it is done. It can be repeated, also after an interruption.
  * @throws PreflightError RP1224 if the source does not exist, and the errors of `openHistory`.
@@ -24,14 +33,14 @@ export interface CopiedCluster {
 export async function* copyHistory(
   from: string,
   to: string,
-  options: HistoryOptions = {},
+  options: CopyOptions = {},
 ): AsyncIterable<CopiedCluster> {
   await using source = accessTo(from, { ...options, readOnly: true })
   await using target = accessTo(to, options)
   const clusters = await source.read(({ db }) => recordedClusters(db, options.now?.() ?? Date.now()))
   // The IDs keep their order, because the last created cluster at an address is the current one.
   for (const cluster of clusters.toSorted((a, b) => a.id - b.id))
-    yield await copyCluster(source, target, cluster)
+    yield await copyCluster(source, target, cluster, options)
   await copyWatch(source, target)
 }
 
@@ -39,6 +48,7 @@ const copyCluster = async (
   source: Access,
   target: Access,
   cluster: RecordedCluster,
+  { onProgress }: CopyOptions,
 ): Promise<CopiedCluster> => {
   const stored = await source.read((session) => readCluster(session, cluster.id))
   /** Each step is a short transaction, so that other processes can record runs in the meantime. */
@@ -47,22 +57,16 @@ const copyCluster = async (
       action(session, await saveCluster(session, stored.identity, cluster.addresses)),
     )
   const followFrom = await step((session, id) => saveSummaries(session, id, stored))
-  let [added, known] = [0, 0]
-  let page = await source.read((session) => runsAfter(session, cluster.id, undefined))
-  while (page.length > 0) {
-    const runs = page
-    await step(async ({ db }, id) => {
-      for (const run of runs) {
-        const isNew = await insertRun(db, id, run)
-        if (isNew) added++
-        else known++
-        if (isNew && run.at >= followFrom && run.report?.run.aborted === false)
-          await followRun(db, id, run.report)
-      }
-    })
-    page = await source.read((session) => runsAfter(session, cluster.id, runs.at(-1)))
+  const ids = stored.runs.map(({ id }) => id)
+  let added = 0
+  for (let start = 0; start < ids.length; start += pageSize) {
+    const page = ids.slice(start, start + pageSize)
+    added += await step((session, id) => copyRuns(source, page, { session, cluster: id, followFrom }))
+    onProgress?.(cluster.name, start + page.length, ids.length)
+    // SQLite never waits, so timers and signals would have no turn.
+    await setImmediate()
   }
-  return { name: cluster.name, added, known }
+  return { name: cluster.name, added, known: ids.length - added }
 }
 
 const readCluster = async (session: StoreContext, id: number) => {
@@ -72,6 +76,7 @@ const readCluster = async (session: StoreContext, id: number) => {
     periods: await periodsOf(db, id, { from: Number.MIN_SAFE_INTEGER }, Number.MAX_SAFE_INTEGER),
     hours: await db.selectFrom('hour').selectAll().where('cluster', '=', id).execute(),
     snapshots: await listLatest(session, id),
+    runs: await db.selectFrom('run').select('id').where('cluster', '=', id).orderBy('at').execute(),
   }
 }
 
@@ -97,10 +102,10 @@ const saveSummaries = async (
     cluster,
     earlier.map((period) => ({ ...period, ended: period.ended ?? own.first })),
   )
-  for (const hour of hours)
+  for (let start = 0; start < hours.length; start += pageSize)
     await db
       .insertInto('hour')
-      .values({ ...hour, cluster })
+      .values(hours.slice(start, start + pageSize).map((hour) => ({ ...hour, cluster })))
       .onConflict((conflict) => conflict.doNothing())
       .execute()
   const kept = await listLatest(session, cluster)

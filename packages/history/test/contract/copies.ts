@@ -50,6 +50,31 @@ export const describeCopies = (source: TestBackend, target: TestBackend) =>
       expect(await contentsOf(back)).toEqual(original)
     })
 
+    it('keeps each report whole if the target has packed the same runs in another way', async () => {
+      const [from, to] = [await source.newLocation(), await target.newLocation()]
+      const runs = await Promise.all([0, 1, 2, 3].map((at) => runAt(at)))
+      // An aborted run leaves the target without periods.
+      const [first, second, ...later] = runs.map(({ report }) => ({
+        report: { ...report, run: { ...report.run, aborted: true } },
+      }))
+      for (const [location, own] of [
+        [from, [second, ...later]],
+        [to, [first, second]],
+      ] as const) {
+        await using history = await openHistory(location)
+        for (const run of own) await history.record(run ?? expect.unreachable())
+      }
+      const progress: string[] = []
+      const onProgress = (...words: unknown[]) => progress.push(words.join(' '))
+      expect(await Array.fromAsync(copyHistory(from, to, { onProgress }))).toEqual([
+        { name: 'shop', added: 2, known: 1 },
+      ])
+      expect((await contentsOf(to)).runs.map(({ report }) => report)).toEqual(
+        [first, second, ...later].map((run) => run?.report),
+      )
+      expect(progress).toEqual(['shop 3 3'])
+    })
+
     it('adds its runs and events to those that the target has', async () => {
       const [from, to] = [await source.newLocation(), await target.newLocation()]
       await recordAt(from, [0, 1, 5])

@@ -46,5 +46,5 @@ export const replayConnections = (
   },
   signal,
   clock: systemClock,
-  onProgress: (done, all) => progress.replayed(done, all),
+  onProgress: (done, all) => progress.counting('replaying the open calls', done, all),
 })
