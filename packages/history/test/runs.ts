@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { defineCheck, facts, type Check } from '@restate-preflight/core'
 import { recordedSource, runChecks, type RunResult } from '@restate-preflight/engine'
 import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
-import type { History } from '../src/index.ts'
+import { type History, type MetricId, type Sample, samplesOf } from '../src/index.ts'
 
 /** Reports each node that does not answer. */
 const alive: Check = defineCheck({
@@ -54,3 +54,11 @@ export const shopIn = async (history: History): Promise<number> => {
   if (cluster === undefined) throw new Error('the cluster shop was not recorded')
   return cluster.id
 }
+
+/** The recorded values of one number. */
+export const readSeries = async (
+  history: History,
+  cluster: number,
+  { metric, subject, from }: { metric: MetricId; subject: string | null; from: number },
+): Promise<readonly Sample[]> =>
+  samplesOf(await history.numbers(cluster, { metrics: [metric], from }), metric, subject)

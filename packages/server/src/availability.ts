@@ -1,4 +1,4 @@
-import { type History, type Period, type RunGap, serviceIn } from '@restate-preflight/history'
+import { type History, type Period, type RunGap, samplesOf, serviceIn } from '@restate-preflight/history'
 
 /** How long a cluster could execute calls, as seen by its checks. */
 export interface Availability {
@@ -42,7 +42,12 @@ export const availabilityIn = async (
   from: number,
   pauses: readonly RunGap[],
 ): Promise<Availabilities | null> => {
-  const stopped = await history.series(cluster, { metric: 'partitions-stopped', subject: null, from })
+  const failing = await history.numbers(cluster, {
+    metrics: ['partitions-stopped'],
+    from,
+    verdict: 'failing',
+  })
+  const stopped = samplesOf(failing, 'partitions-stopped', null)
   const stalledAt = new Set(stopped.filter(({ value }) => value > 0).map(({ at }) => at))
   const runs = (await history.runs(cluster, { from, limit: maxRuns })).toReversed()
   const outages = await history.periods(cluster, { from, kinds: ['outage'] })

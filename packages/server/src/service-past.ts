@@ -26,7 +26,12 @@ export const servicePastOf = async (
 ): Promise<ServicePast | null> => {
   const recorded = await recordedOf(history, cluster)
   if (recorded === undefined) return null
-  const runs = await history.numbers(recorded.id, { metrics: plotted.map(({ id }) => id), from })
+  const runs = await history.numbers(recorded.id, {
+    metrics: plotted.map(({ id }) => id),
+    subjects: [service],
+    from,
+    isSampled: true,
+  })
   const periods = await history.periods(recorded.id, { from, kinds: ['deployment'] })
   return {
     trends: plotted.map((metric) =>

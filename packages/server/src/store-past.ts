@@ -48,7 +48,11 @@ export const storePastOf = async (
   const recorded = await recordedOf(history, cluster)
   if (recorded === undefined) return null
   const metrics = [...ofNodes, ...ofStore].map(({ id }) => id)
-  const runs = await history.numbers(recorded.id, { metrics: [...metrics, 'error-codes'], from })
+  const runs = await history.numbers(recorded.id, {
+    metrics: [...metrics, 'error-codes'],
+    from,
+    isSampled: true,
+  })
   const changes = await historyReport(history, recorded, from, { onlyMetadata: true, limit: maxChanges })
   const leaders = await history.periods(recorded.id, { from, kinds: ['metadata-leader'] })
   const { forecasts } = await forecastReport(history, recorded, null)

@@ -142,7 +142,7 @@ const trendsIn = async (
   from: number,
 ): Promise<readonly Trend[]> => {
   const shown = metrics.filter((metric) => metric.id in titles)
-  const runs = await history.numbers(id, { metrics: shown.map((metric) => metric.id), from })
+  const runs = await history.numbers(id, { metrics: shown.map((metric) => metric.id), from, isSampled: true })
   return shown.flatMap((metric): readonly Trend[] => {
     const title = titles[metric.id] ?? metric.title
     if (metric.per !== 'service') return [trendOf({ ...metric, title }, samplesOf(runs, metric.id, null))]

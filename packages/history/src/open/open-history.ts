@@ -6,7 +6,6 @@ import { weekMs, withFindingHistory } from '../rules/finding-history.ts'
 import { identityOf } from '../rules/identity.ts'
 import type { Period } from '../rules/period.ts'
 import { changeIn } from '../timeline/events.ts'
-import { samplesOf } from '../trend/samples-of.ts'
 import { accessTo, damageOf, type HistoryOptions } from './access.ts'
 import { watchIn, watchRun } from '../store/alerts.ts'
 import { addressesIn, clusterIdOf, recordedClusters, saveCluster } from '../store/clusters.ts'
@@ -15,10 +14,11 @@ import type { History, NewRun, RecordedCluster } from '../store/history.ts'
 import { addToHour, hourlyNumbersOf } from '../store/hours.ts'
 import { latestOf, replaceLatest, saveLatest } from '../store/latest.ts'
 import { failuresOf } from '../store/failures.ts'
+import { readNumbers } from '../store/numbers.ts'
 import { pausesOf } from '../store/pauses.ts'
 import { followRun, periodsOf, savePeriods } from '../store/periods.ts'
 import { prune } from '../store/prune.ts'
-import { findRun, insertRun, listRuns, numbersUntil, runsAfter, runsAt } from '../store/runs.ts'
+import { findRun, insertRun, listRuns, runsAfter, runsAt } from '../store/runs.ts'
 import { followMetadata } from '../rules/metadata-periods.ts'
 
 /**
@@ -44,8 +44,6 @@ const historyIn = (access: Access, { now = Date.now }: HistoryOptions): History 
       const [cluster] = await recordedClusters(db, now(), id)
       return cluster === undefined ? [] : list(db, cluster)
     })
-  const numbers: History['numbers'] = (id, query) =>
-    listOf(id, (db, { lastRunAt }) => numbersUntil(db, id, query, lastRunAt))
   return {
     record: (run) => write((session) => record(session, run)),
     clusters: () => read(({ db }) => recordedClusters(db, now())),
@@ -84,9 +82,7 @@ const historyIn = (access: Access, { now = Date.now }: HistoryOptions): History 
         return latestOf({ ...session, damaged }, { cluster, fingerprint })
       }),
     periods: (id, query) => listOf(id, (db, { lastRunAt }) => periodsOf(db, id, query, lastRunAt)),
-    numbers,
-    series: async (id, { metric, subject, from }) =>
-      samplesOf(await numbers(id, { metrics: [metric], from }), metric, subject),
+    numbers: (id, query) => listOf(id, (db, cluster) => readNumbers(db, cluster, query)),
     hourlyNumbers: (id, from) => listOf(id, (db, cluster) => hourlyNumbersOf(db, cluster, from)),
     watch: watchIn(access),
     [Symbol.asyncDispose]: access[Symbol.asyncDispose],

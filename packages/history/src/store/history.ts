@@ -40,10 +40,8 @@ export interface History extends AsyncDisposable {
   latest(cluster: number, query?: LatestQuery): Promise<Snapshot | null>
   /** Periods that ended after `from`, the earliest first. */
   periods(cluster: number, query: PeriodsQuery): Promise<readonly Period[]>
-  /** The numbers of some metrics in each run, the oldest first. */
+  /** The numbers of some metrics in the selected runs, the oldest first. */
   numbers(cluster: number, query: NumbersQuery): Promise<readonly RecordedNumbers[]>
-  /** The values of a metric, the oldest first. */
-  series(cluster: number, query: SeriesQuery): Promise<readonly Sample[]>
   /**
    * The last numbers in each hour since the cluster was provisioned, the oldest first. A number that the last run did not read is from an earlier
    * one. This is much faster than reading all runs.
@@ -150,12 +148,13 @@ export interface PeriodsQuery {
 
 export interface NumbersQuery {
   readonly metrics: readonly MetricId[]
+  /** Default: the runs of all profiles. */
+  readonly profile?: string | undefined
   readonly from: number
-}
-
-export interface SeriesQuery {
-  readonly metric: MetricId
-  /** The ID of a node or log, or null for metrics of the cluster. */
-  readonly subject: string | null
-  readonly from: number
+  /** The nodes, logs or services. Default: all, and the cluster. */
+  readonly subjects?: readonly string[] | undefined
+  /** Only the runs with this verdict. */
+  readonly verdict?: Report['verdict']
+  /** For charts: a time of more than a day is divided into 400 parts, and only the run with the most findings of each part and profile is read. */
+  readonly isSampled?: boolean
 }

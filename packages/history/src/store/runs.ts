@@ -1,12 +1,12 @@
 import { hourMs } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
-import { isOfMetric, type Numbers } from '../metrics/metrics.ts'
+import type { Numbers } from '../metrics/metrics.ts'
 import { hourOf } from '../rules/clock.ts'
-import { numberChangesOf, type NumberChanges, numberReaderOf, withChanges } from '../rules/number-changes.ts'
+import { numberChangesOf, type NumberChanges, withChanges } from '../rules/number-changes.ts'
 import { pack, parsed, unpack } from '../rules/pack.ts'
 import { reportIn, reportText } from '../rules/report-text.ts'
 import type { Queries, StoreContext } from './database.ts'
-import type { NumbersQuery, RecordedNumbers, RecordedRun, RunsQuery } from './history.ts'
+import type { RecordedRun, RunsQuery } from './history.ts'
 
 /** A run with everything that is stored of it. */
 export interface WholeRun extends RecordedRun {
@@ -178,30 +178,4 @@ const numbersOf = ({ base, numbers, baseNumbers }: StoredRun): Numbers | null =>
   const whole = parsed<Numbers>(baseNumbers)
   const changes = parsed<NumberChanges>(numbers)
   return whole && changes && withChanges(whole, changes)
-}
-
-/** The numbers of some metrics in each run until a time. Runs with damaged numbers are left out. */
-export const numbersUntil = async (
-  db: Queries,
-  cluster: number,
-  { metrics, from }: NumbersQuery,
-  until: number,
-): Promise<readonly RecordedNumbers[]> => {
-  const rows = await db
-    .selectFrom('run')
-    .select(['id', 'at', 'base', 'numbers'])
-    .where('cluster', '=', cluster)
-    .where('at', '>=', hourOf(from) * hourMs)
-    .where('at', '<=', until)
-    .orderBy('at')
-    .execute()
-  const isWanted = (key: string) => metrics.some((metric) => isOfMetric(key, metric))
-  const readers = new Map<string, ReturnType<typeof numberReaderOf>>()
-  return rows.flatMap(({ id, at, base, numbers: text }) => {
-    const stored = parsed<Numbers>(text)
-    if (stored === null) return []
-    if (base === null) readers.set(id, numberReaderOf(stored, isWanted))
-    const numbers = readers.get(base ?? id)?.(base === null ? {} : stored)
-    return numbers === undefined || at < from ? [] : { at, numbers }
-  })
 }

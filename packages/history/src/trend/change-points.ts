@@ -19,12 +19,12 @@ export const changePoints = (samples: readonly Sample[], windowMs: number): read
   const start = samples[0]?.at ?? 0
   const periodMs = windowMs / periods
   const levels = mediansPer(periodMs, samples)
-  const increases = [...levels].flatMap(([number, { at, value }]) => {
-    const before = levels.get(number + periods)
-    return before === undefined ? [] : [{ at, by: value - before.value }]
-  })
-  const changes = [...levels.values()].flatMap(({ at }) => {
-    const across = increases.filter((one) => one.at >= at && one.at < at + windowMs).map(({ by }) => by)
+  const changes = [...levels].flatMap(([number, { at }]) => {
+    // The periods are numbered from the end.
+    const across = Array.from({ length: periods + 1 }, (_, later) => number - later).flatMap((own) => {
+      const [level, before] = [levels.get(own), levels.get(own + periods)]
+      return level && before && level.at < at + windowMs ? level.value - before.value : []
+    })
     return across.length < minPeriods || at < start + minPeriods * periodMs ? [] : [{ at, by: mean(across) }]
   })
   return changes.length === 0 ? [] : sudden(changes, windowMs)

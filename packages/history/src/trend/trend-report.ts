@@ -8,7 +8,7 @@ import {
 } from '@restate-preflight/engine'
 import { max, median, min, sum } from 'simple-statistics'
 import { type MetricInfo, numberKey, subjectsIn } from '../metrics/metrics.ts'
-import type { History, RecordedCluster, RecordedNumbers, Sample } from '../store/history.ts'
+import type { History, NumbersQuery, RecordedCluster, RecordedNumbers, Sample } from '../store/history.ts'
 import { namesSince } from '../timeline/names.ts'
 import { changePoints } from './change-points.ts'
 import { mediansPer } from './medians.ts'
@@ -43,12 +43,20 @@ export const trendReport = async (
   if (service !== null && metric.per !== 'service')
     throw notRecordedFor('service', metric, 'Remove --service, or use service-calls-waiting.')
   const names = await namesSince(history, cluster, from)
-  const runs = await history.numbers(cluster.id, { metrics: [metric.id], from })
+  const read = (part: Partial<NumbersQuery>) =>
+    history.numbers(cluster.id, { metrics: [metric.id], from, ...part })
+  const listServices = async () =>
+    servicesIn(await read({ isSampled: true }), metric.id).slice(0, maxServices)
+  const services = service !== null ? [service] : metric.per === 'service' ? await listServices() : undefined
+  // The waiting calls of a service follow from those of the others.
+  const runs = await read({ subjects: metric.id === 'service-calls-waiting' ? undefined : services })
+  if (service !== null && !servicesIn(runs, metric.id).includes(service))
+    refuseUnknownService(service, await listServices())
   const subjects: Readonly<Record<MetricInfo['per'], () => readonly Subject[]>> = {
     cluster: () => [whole],
     node: () => selectedNodes(names.nodes, node).map(([id, name]) => ({ ...whole, node: id, name })),
     log: () => longestLogs(runs, metric).map((log) => ({ ...whole, log })),
-    service: () => selectedServices(runs, metric, service).map((name) => ({ ...whole, service: name })),
+    service: () => (services ?? []).map((name) => ({ ...whole, service: name })),
   }
   const series = subjects[metric.per]().flatMap((subject) => {
     const samples =
@@ -107,18 +115,11 @@ const longestLogs = (runs: readonly RecordedNumbers[], { id }: MetricInfo): read
   return subjectsIn(last, id).toSorted((a, b) => lengthOf(b) - lengthOf(a))
 }
 
-const selectedServices = (
-  runs: readonly RecordedNumbers[],
-  { id }: MetricInfo,
-  service: string | null,
-): readonly string[] => {
-  const all = servicesIn(runs, id)
-  const first = all.slice(0, maxServices)
-  if (service === null || all.length === 0) return first
-  if (all.includes(service)) return [service]
+const refuseUnknownService = (service: string, highest: readonly string[]): void => {
+  if (highest.length === 0) return
   throw new PreflightError(
     'RP1007',
-    `No run in this time has recorded the service "${service}". Those with the highest values are ${first.join(', ')}.`,
+    `No run in this time has recorded the service "${service}". Those with the highest values are ${highest.join(', ')}.`,
   )
 }
 

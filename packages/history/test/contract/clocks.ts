@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type History, historyReport, openHistory } from '../../src/index.ts'
 import type { TestBackend } from '../backends.ts'
-import { minute, runAt, shopIn } from '../runs.ts'
+import { minute, readSeries, runAt, shopIn } from '../runs.ts'
 
 const day = 24 * 60
 const down = clusterBuilder().down('N3')
@@ -28,7 +28,7 @@ export const describeClocks = ({ newLocation }: TestBackend) =>
       expect(await hasReports()).toEqual([false, false, false])
       expect((await timesIn(history)).slice(0, 3)).toEqual([0, 90, day].map(minute))
       const query = { metric: 'nodes-serving', subject: null, from: 0 } as const
-      expect(await history.series(await shopIn(history), query)).toHaveLength(18)
+      expect(await readSeries(history, await shopIn(history), query)).toHaveLength(18)
     })
 
     it('keeps nothing after a year', async () => {

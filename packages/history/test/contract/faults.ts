@@ -3,7 +3,7 @@ import { clusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { historyReport, openHistory } from '../../src/index.ts'
 import type { TestBackend } from '../backends.ts'
-import { minute, runAt, shopIn } from '../runs.ts'
+import { minute, readSeries, runAt, shopIn } from '../runs.ts'
 
 /** Damage, other programs, repeated and concurrent writes, and clusters that have lost their state. */
 export const describeFaults = ({ newLocation, execute, table, bytes, newerVersion }: TestBackend) =>
@@ -52,7 +52,7 @@ export const describeFaults = ({ newLocation, execute, table, bytes, newerVersio
       await history.record(await runAt(1))
       const shop = await shopIn(history)
       const query = { metric: 'nodes-serving', subject: null, from: 0 } as const
-      expect(await history.series(shop, query)).toEqual([{ at: minute(1), value: 3 }])
+      expect(await readSeries(history, shop, query)).toEqual([{ at: minute(1), value: 3 }])
       expect(await history.hourlyNumbers(shop, 0)).toMatchObject([{ numbers: { 'nodes-serving': 3 } }])
     })
 

@@ -4,7 +4,7 @@ import { clusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { type HistoryOptions, openHistory } from '../../src/index.ts'
 import type { TestBackend } from '../backends.ts'
-import { minute, runAt, shopIn } from '../runs.ts'
+import { minute, readSeries, runAt, shopIn } from '../runs.ts'
 
 const restarted = (generation: number) =>
   clusterBuilder().change(facts.ident, (ident) => ({ ...ident, nodeId: { id: 2, generation } }), 'N2')
@@ -157,6 +157,27 @@ export const describeRuns = ({ newLocation }: TestBackend) =>
       ])
     })
 
+    it('samples a long time for charts, and keeps the worst run and each profile', async () => {
+      await using history = await open()
+      const lastMinute = 400 * 60
+      for (const minutes of [0, 1, 2, 3, 4, lastMinute]) {
+        const { report } = await runAt(minutes, {
+          cluster: minutes === 2 ? clusterBuilder().down('N3') : clusterBuilder(),
+        })
+        await history.record({
+          report: { ...report, run: { ...report.run, profile: minutes === 1 ? 'audit' : 'default' } },
+        })
+      }
+      const shop = await shopIn(history)
+      const query = { metrics: ['nodes-serving', 'restarts'], from: 0 } as const
+      const all = await history.numbers(shop, query)
+      expect(all).toHaveLength(6)
+      expect(await history.numbers(shop, { ...query, isSampled: true })).toEqual([all[1], all[2], all[5]])
+      expect(await history.numbers(shop, { ...query, verdict: 'failing', subjects: ['N2'] })).toEqual([
+        { at: minute(2), numbers: { 'restarts N2': 1 } },
+      ])
+    })
+
     it('records the restarts of nodes, and numbers', async () => {
       await using history = await open()
       for (const [minutes, value] of [1, 1, 2, 3].entries())
@@ -170,17 +191,19 @@ export const describeRuns = ({ newLocation }: TestBackend) =>
         ['2', minute(2)],
         ['3', minute(3)],
       ])
-      expect(await history.series(shop, { metric: 'restarts', subject: 'N2', from: minute(1) })).toEqual([
-        { at: minute(1), value: 1 },
-        { at: minute(2), value: 2 },
-        { at: minute(3), value: 3 },
-      ])
-      expect(await history.series(shop, { metric: 'nodes-serving', subject: null, from: minute(3) })).toEqual(
-        [{ at: minute(3), value: 3 }],
+      expect(await readSeries(history, shop, { metric: 'restarts', subject: 'N2', from: minute(1) })).toEqual(
+        [
+          { at: minute(1), value: 1 },
+          { at: minute(2), value: 2 },
+          { at: minute(3), value: 3 },
+        ],
       )
-      expect(await history.series(shop, { metric: 'certificate-lifetime', subject: 'N2', from: 0 })).toEqual(
-        [],
-      )
+      expect(
+        await readSeries(history, shop, { metric: 'nodes-serving', subject: null, from: minute(3) }),
+      ).toEqual([{ at: minute(3), value: 3 }])
+      expect(
+        await readSeries(history, shop, { metric: 'certificate-lifetime', subject: 'N2', from: 0 }),
+      ).toEqual([])
     })
 
     it('recognizes a cluster by its name, its fingerprint, or the address if nothing answers', async () => {
