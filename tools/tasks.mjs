@@ -116,6 +116,11 @@ const benchmarks = {
     needs: ['cli'],
     command: `${source} e2e/bench/check.ts`,
   },
+  commands: {
+    about: 'measures each command and each page of `serve` at the usual size, and at ten times that',
+    needs: ['cli', 'binaries'],
+    command: `${source} e2e/bench/commands.ts`,
+  },
   configure: {
     about: 'measures `can-i configure` with files of 100 settings',
     needs: ['cli', 'binaries'],

@@ -33,7 +33,7 @@ const load = service({
 })
 
 /** Two messages of the service protocol: an empty output, and the end. */
-const emptyOutput = Buffer.from('0401000000000002' + '7200' + '0003000000000000', 'hex')
+export const emptyOutput = Buffer.from('0401000000000002' + '7200' + '0003000000000000', 'hex')
 
 /** Calls of `Orders` are answered without the SDK, which would need more CPU time than the server. */
 export const serveLoad = (port = 0): Promise<ServiceEndpoint & { readonly answered: () => number }> => {

@@ -27,12 +27,14 @@ interface CliOptions {
   readonly input?: string
   /** By default, the command has no input. A pipe stays open, as in a pipeline. */
   readonly stdin?: 'pipe'
+  /** For an output that is too large to keep. */
+  readonly stdout?: 'ignore'
   /** Called with each piece of stderr, as it is written. */
   readonly onStderr?: ((piece: string) => void) | undefined
 }
 
 /** Runs the command to its end, whatever its exit code. */
-export const runCli = (
+export const runCli = async (
   args: readonly string[],
   {
     nodeFlags = [],
@@ -49,7 +51,8 @@ export const runCli = (
     ...options,
   })
   running.stderr.on('data', (piece: Buffer) => onStderr?.(piece.toString()))
-  return running
+  const result = await running
+  return Object.assign(result, { stdout: result.stdout ?? '' })
 }
 
 const printUsage = `data:text/javascript,process.on('exit', () => console.error(JSON.stringify(process.resourceUsage())))`
@@ -58,8 +61,9 @@ const printUsage = `data:text/javascript,process.on('exit', () => console.error(
 export const measureCli = async (
   args: readonly string[],
   nodeFlags: readonly string[] = [],
+  options: CliOptions = {},
 ): Promise<CliResult & { readonly used: NodeJS.ResourceUsage }> => {
-  const result = await runCli(args, { nodeFlags: [...nodeFlags, '--import', printUsage] })
+  const result = await runCli(args, { ...options, nodeFlags: [...nodeFlags, '--import', printUsage] })
   return { ...result, used: JSON.parse(result.stderr.split('\n').at(-1) ?? '') as NodeJS.ResourceUsage }
 }
 

@@ -1,0 +1,70 @@
+import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { readFile, writeFile } from 'node:fs/promises'
+import { cliPath, until } from '@restate-preflight/local-cluster/harness'
+import { execa } from 'execa'
+import { medians } from '../goals/earlier-package.ts'
+import type { Cost } from './cost.ts'
+
+/** The heap that Node.js chooses within the 512 MiB of the chart. */
+const heap = ['--max-old-space-size=256', '--max-semi-space-size=16']
+
+const listPaths = (period: string, run: string): Readonly<Record<string, string>> => ({
+  overview: '/',
+  'cluster, a day': '/clusters/shop?last=24h',
+  'cluster, everything': `/clusters/shop?last=${period}`,
+  'service, a day': '/clusters/shop/services/Service0?last=24h',
+  'service, everything': `/clusters/shop/services/Service0?last=${period}`,
+  'metadata store, a day': '/clusters/shop/metadata?last=24h',
+  'metadata store, everything': `/clusters/shop/metadata?last=${period}`,
+  report: '/clusters/shop/report',
+  'past report': `/clusters/shop/runs/${run}`,
+  alerts: '/alerts',
+  runbook: '/checks/health/node-alive',
+  metrics: '/metrics',
+})
+
+/** Starts `serve` in a folder with a configuration and a history, and measures each page. */
+export const measurePages = async (
+  cwd: string,
+  period: string,
+  rounds: number,
+): Promise<ReadonlyMap<string, Cost>> => {
+  const args = [...heap, cliPath, 'serve', '--listen', '127.0.0.1:0']
+  const serving = execa(process.execPath, args, { cwd, reject: false })
+  try {
+    const [line] = (await once(serving.stderr, 'data', { signal: AbortSignal.timeout(60_000) })) as [Buffer]
+    const url = /serving (http:\S+)/u.exec(line.toString())?.[1] ?? assert.fail(line.toString())
+    const request = (path: string): Promise<Response> =>
+      fetch(`${url}${path}`, { signal: AbortSignal.timeout(120_000) })
+    await until('serve is ready', async () => (await request('/readyz')).ok, { timeoutMs: 120_000 })
+    const { run } = (await (await request('/api/clusters/shop')).json()) as { run: { id: string } }
+    const costs = new Map<string, Cost>()
+    for (const [name, path] of Object.entries(listPaths(period, run.id))) {
+      const [seconds = NaN, cpuSeconds = NaN, megabytes = NaN] = await medians(rounds, () =>
+        measureRequest(serving.pid ?? 0, () => request(path)),
+      )
+      costs.set(`page: ${name}`, { seconds, cpuSeconds, megabytes })
+    }
+    return costs
+  } finally {
+    serving.kill()
+    await serving
+  }
+}
+
+const measureRequest = async (pid: number, request: () => Promise<Response>): Promise<readonly number[]> => {
+  const read = (file: string): Promise<string> => readFile(`/proc/${pid}/${file}`, 'utf8')
+  // Of the main thread, in nanoseconds.
+  const readCpuSeconds = async (): Promise<number> => Number.parseInt(await read('schedstat')) / 1e9
+  // This resets the peak of the memory.
+  await writeFile(`/proc/${pid}/clear_refs`, '5')
+  const [cpuBefore, startedMs] = [await readCpuSeconds(), performance.now()]
+  const response = await request()
+  const text = await response.text()
+  const seconds = (performance.now() - startedMs) / 1_000
+  assert.equal(response.status, 200, response.url)
+  assert.doesNotMatch(text, /history (cannot be read|did not answer)/iu, response.url)
+  const megabytes = Number(/VmHWM:\s+(\d+)/u.exec(await read('status'))?.[1]) / 1_000
+  return [seconds, (await readCpuSeconds()) - cpuBefore, megabytes]
+}
