@@ -57,7 +57,7 @@ describe('a recorded week in which metadata grew', () => {
   it('has a trend as a sparkline, as data and as an image', async () => {
     const text = await shown('trend', 'metadata-size')
     expect(text).toContain('now 12 MB, minimum 0 bytes, maximum 12 MB\n▁')
-    expect(text).toMatch(/█$/u)
+    expect(text).toMatch(/█\n\w{3} \d+, \d\d:\d\d +\w{3} \d+, \d\d:\d\d$/u)
     const { series } = JSON.parse(await shown('trend', 'metadata-size', '--last', '12h', '-o', 'json')) as {
       readonly series: readonly { readonly samples: readonly unknown[] }[]
     }

@@ -57,7 +57,7 @@ export const describeMetadata = (backend: TestBackend) =>
         'log 0: log removed',
         shop().change(facts.logs, (own) => ({ ...own, version: own.version + 1, logs: own.logs.slice(1) })),
       ],
-      ['n4 (N4): node added', shop(4)],
+      ['n4 (N4) joined the cluster', shop(4)],
       ['removed: n3 (N3:1)', shop(2)],
       [', worker → admin', withN3({ roles: ['admin'] })],
       [
