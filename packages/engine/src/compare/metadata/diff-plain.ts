@@ -1,3 +1,4 @@
+import { compareText } from '@restate-preflight/core'
 import type { Json } from '@restate-preflight/core/model'
 import {
   changesOf,
@@ -35,14 +36,12 @@ const walk = (
     return
   }
   const [old, now] = [listParts(before, field), listParts(after, field)]
-  for (const name of [...new Set([...old.keys(), ...now.keys()])].sort(compareNames)) {
+  for (const name of [...new Set([...old.keys(), ...now.keys()])].sort(compareText)) {
     const pair = [old.get(name), now.get(name)]
     if (Array.isArray(after)) walk(`${path}[${name}]`, '', pair, found)
     else walk(`${path}.${name}`, name, pair, found)
   }
 }
-
-const compareNames = new Intl.Collator('en', { numeric: true }).compare
 
 /** The fields or items by what identifies them. */
 const listParts = (value: Container, field: string): ReadonlyMap<string, Json> => {
@@ -54,7 +53,7 @@ const listParts = (value: Container, field: string): ReadonlyMap<string, Json> =
   if (!unorderedLists.has(field)) return new Map(Object.entries(items))
   const parts = new Map<string, Json>()
   for (const [name, same] of Map.groupBy(items, identify)) {
-    const ordered = same.length > 1 ? same.toSorted((a, b) => compareNames(write(a), write(b))) : same
+    const ordered = same.length > 1 ? same.toSorted((a, b) => compareText(write(a), write(b))) : same
     for (const [index, item] of ordered.entries())
       parts.set(index === 0 ? name : `${name} #${index + 1}`, item)
   }
@@ -72,7 +71,7 @@ const identify = (item: Json): string => {
 /** Equal content gives the same text. */
 const write = (value: Json, field = ''): string => {
   if (!isContainer(value)) return JSON.stringify(value)
-  const parts = [...listParts(value, field)].sort(([a], [b]) => compareNames(a, b))
+  const parts = [...listParts(value, field)].sort(([a], [b]) => compareText(a, b))
   if (Array.isArray(value)) return `[${parts.map(([, item]) => write(item)).join()}]`
   return `{${parts.map(([name, item]) => `${JSON.stringify(name)}:${write(item, name)}`).join()}}`
 }
