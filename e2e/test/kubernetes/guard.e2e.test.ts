@@ -147,7 +147,7 @@ describe.skipIf(noKubernetes !== undefined)('two guards behind the API server of
         run: ({ report }) => report('seen', {}) })])`,
     )
     await restart(0, '--config', config)
-    expect(await dryRun(1)).toMatch(/Yes: .*Not compared with the history: There is no history at /s)
+    await expect(dryRun(1)).rejects.toThrow(/Unknown: .*There is no history at .*accept=no-history/s)
     await preflight(['check', '--record', '--config', config, '-s', restate.addresses.join()])
     await expect(dryRun(1)).rejects.toThrow(/No: .*An audit was recorded.*accept=check:acme\/unaudited/)
     await restart(0)
