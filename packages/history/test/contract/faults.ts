@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
-import { historyReport, openHistory } from '../../src/index.ts'
+import { copyHistory, type HistoryOptions, historyReport, openHistory } from '../../src/index.ts'
 import type { TestBackend } from '../backends.ts'
 import { minute, readSeries, runAt, shopIn } from '../runs.ts'
 
@@ -39,6 +39,23 @@ export const describeFaults = ({ newLocation, execute, table, bytes, newerVersio
       expect(exported.map(({ numbers }) => numbers['nodes-serving'])).toEqual([3, 3, 3, 3, 3])
       expect(damages).toEqual(['RP1240', 'RP1240'])
       await expect(history.report(exported[2]?.id ?? '')).rejects.toMatchObject({ code: 'RP1240' })
+    })
+
+    it('is copied without its damaged reports', async () => {
+      const [from, to] = [await newLocation(), await newLocation()]
+      await using history = await openHistory(from)
+      for (const minutes of [0, 1, 2, 60, 61]) await history.record(await runAt(minutes))
+      await execute(
+        from,
+        `update ${table('run')} set report = ${zeros} where at in (${minute(1)}, ${minute(60)})`,
+      )
+      const damages: string[] = []
+      const options: HistoryOptions = { onDamage: ({ code }) => damages.push(code) }
+      await Array.fromAsync(copyHistory(from, to, options))
+      await using copy = await openHistory(to, options)
+      const exported = await Array.fromAsync(copy.export(await shopIn(copy)))
+      expect(exported.map(({ report }) => report !== null)).toEqual([true, false, true, false, false])
+      expect(damages).toEqual(['RP1240', 'RP1240', 'RP1240'])
     })
 
     it('goes on after damage to numbers', async () => {
