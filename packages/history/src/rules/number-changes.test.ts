@@ -11,7 +11,9 @@ it('restores any numbers from their changes, all at once or only some', () => {
       const changes = numberChangesOf(base, now)
       expect(withChanges(base, changes)).toEqual(now)
       for (const key of keys)
-        expect(numberReaderOf(base, (one) => one === key)(changes)).toEqual({ [key]: now[key] })
+        expect(numberReaderOf(base, (one) => one === key)(JSON.stringify(changes))).toEqual({
+          [key]: now[key],
+        })
     }),
     { seed: 1 },
   )

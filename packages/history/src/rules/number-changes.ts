@@ -1,4 +1,5 @@
 import type { Numbers } from '../metrics/metrics.ts'
+import { parsed } from './pack.ts'
 
 /**
  * The numbers that differ from those of a base; null for one that is gone. A number that the base has is named by its position there,
@@ -27,20 +28,23 @@ export const withChanges = (base: Numbers, changes: NumberChanges): Numbers => {
   return Object.fromEntries(numbers)
 }
 
-/** Reads the numbers with certain keys in runs with this base, which is much faster than restoring all of them. */
-export const numberReaderOf = (
-  base: Numbers,
-  isWanted: (key: string) => boolean,
-): ((changes: NumberChanges) => Numbers) => {
-  const known = Object.entries(base).flatMap(([key, value], position) =>
-    isWanted(key) ? [{ key, value, position }] : [],
-  )
-  return (changes) => {
+/** Reads the numbers with certain keys from the stored changes of a run; null if they are damaged. */
+export type NumberReader = (text: string) => Numbers | null
+
+/** A reader for the runs with this base. It is much faster than restoring all numbers. */
+export const numberReaderOf = (base: Numbers, isWanted: (key: string) => boolean): NumberReader => {
+  const known = Object.keys(base)
+    .map((key, position) => ({ key, position }))
+    .filter(({ key }) => isWanted(key))
+  return (text) => {
+    const changes = parsed<NumberChanges>(text)
+    if (changes === null) return null
     const numbers: Record<string, number> = {}
-    for (const { key, value, position } of known)
-      if (changes[position] !== null) numbers[key] = changes[position] ?? value
-    for (const [key, value] of Object.entries(changes))
-      if (value !== null && isWanted(key)) numbers[key] = value
+    for (const { key, position } of known)
+      if (changes[position] !== null) numbers[key] = changes[position] ?? base[key] ?? NaN
+    // Listing the positions takes five times as long as parsing them, and few runs have a number with a name.
+    const entries = /"[a-z]/u.test(text) ? Object.entries(changes) : []
+    for (const [key, value] of entries) if (value !== null && isWanted(key)) numbers[key] = value
     return numbers
   }
 }

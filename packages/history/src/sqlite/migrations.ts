@@ -92,7 +92,8 @@ export const migrations: readonly string[] = [
     primary key (receiver, alert)
   ) strict, without rowid;
   `,
-  // Clusters can take turns under one name or address, and each keeps its last snapshot.
+  // Clusters can take turns under one name or address, and each keeps its last snapshot. Rows of runs are large, so their index has
+  // what long times are selected by.
   `
   create table latest_of_each (
     cluster integer not null references cluster (id) on delete cascade,
@@ -105,5 +106,8 @@ export const migrations: readonly string[] = [
     from latest join cluster on cluster.id = latest.cluster;
   drop table latest;
   alter table latest_of_each rename to latest;
+
+  drop index run_by_time;
+  create index run_by_time on run (cluster, at, profile, verdict, findings);
   `,
 ]

@@ -1,7 +1,7 @@
 import { dayMs, hourMs } from '@restate-preflight/core/host'
 import { sql } from 'kysely'
 import { isOfMetric, numberKey, type Numbers } from '../metrics/metrics.ts'
-import { type NumberChanges, numberReaderOf } from '../rules/number-changes.ts'
+import { type NumberReader, numberReaderOf } from '../rules/number-changes.ts'
 import { parsed } from '../rules/pack.ts'
 import type { Queries } from './database.ts'
 import type { NumbersQuery, RecordedCluster, RecordedNumbers } from './history.ts'
@@ -36,23 +36,18 @@ const selectRuns = (
 ): Promise<readonly { readonly id: string }[]> => {
   const runs = db
     .selectFrom('run')
-    .select(['id', 'at'])
     .where('cluster', '=', id)
-    .where('at', '>=', from)
-    .where('at', '<=', lastRunAt)
     .$if(profile !== undefined, (all) => all.where('profile', '=', profile ?? ''))
     .$if(verdict !== undefined, (all) => all.where('verdict', '=', verdict ?? 'ok'))
+  const inTime = runs.where('at', '>=', from).where('at', '<=', lastRunAt)
   const lengthMs = lastRunAt - Math.max(from, firstRunAt)
-  if (!isSampled || lengthMs <= minSampledMs) return runs.orderBy('at').execute()
+  if (!isSampled || lengthMs <= minSampledMs) return inTime.select('id').orderBy('at').execute()
   // Some numbers are only read by the runs of one profile.
   const rank = sql<number>`row_number() over (
     partition by at / ${sql.lit(Math.ceil(lengthMs / parts))}, profile order by findings desc, at desc)`
-  return db
-    .selectFrom(runs.select(rank.as('rank')).as('ranked'))
-    .select('id')
-    .where('rank', '=', 1)
-    .orderBy('at')
-    .execute()
+  const ranked = inTime.select(['at', rank.as('rank')]).as('ranked')
+  const times = db.selectFrom(ranked).select('at').where('rank', '=', 1)
+  return runs.select('id').where('at', 'in', times).orderBy('at').execute()
 }
 
 const createFilter = ({ metrics, subjects }: NumbersQuery): ((key: string) => boolean) => {
@@ -74,12 +69,11 @@ const readPage = async (
     .orderBy('at')
     .execute()
   const selected = new Set(ids)
-  const readers = new Map<string, (changes: NumberChanges) => Numbers>()
+  const readers = new Map<string, NumberReader>()
   return rows.flatMap(({ id, at, base, numbers: text }) => {
-    const stored = parsed<Numbers>(text)
-    if (stored === null) return []
-    if (base === null) readers.set(id, numberReaderOf(stored, isWanted))
-    const numbers = readers.get(base ?? id)?.(base === null ? {} : stored)
-    return numbers !== undefined && selected.has(id) ? { at, numbers } : []
+    const whole = base === null ? parsed<Numbers>(text) : null
+    if (whole !== null) readers.set(id, numberReaderOf(whole, isWanted))
+    const numbers = readers.get(base ?? id)?.(base === null ? '{}' : text)
+    return numbers != null && selected.has(id) ? { at, numbers } : []
   })
 }

@@ -21,20 +21,19 @@ export const pausesOf = async (
     .limit(1)
     .executeTakeFirst()
   const neighbors = runs
-    .select([
-      'at as since',
-      sql<number>`lead(at) over (order by at)`.as('until'),
-      sql<number>`case when report is null then 0 else 1 end`.as('whole'),
-    ])
+    .select(['at as since', sql<number>`lead(at) over (order by at)`.as('until')])
     .where('at', '>=', before?.at ?? from)
     .where('at', '<=', until)
-  const rows = await db
+  const length = sql<number>`until - since`
+  const withReport = runs
+    .select('at')
+    .where('at', '=', sql.ref<number>('since'))
+    .where('report', 'is not', null)
+  return db
     .selectFrom(neighbors.as('neighbors'))
     .selectAll()
-    .where((where) => where(where('until', '-', where.ref('since')), '>', Math.ceil(longerThanMs)))
+    .where(length, '>', Math.ceil(longerThanMs))
+    .where((where) => where.or([where(length, '>', maxDistanceOfOldRunsMs), where.exists(withReport)]))
     .orderBy('since')
     .execute()
-  return rows
-    .filter((row) => row.whole === 1 || row.until - row.since > maxDistanceOfOldRunsMs)
-    .map((row) => ({ since: row.since, until: row.until }))
 }

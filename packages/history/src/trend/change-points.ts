@@ -20,11 +20,13 @@ export const changePoints = (samples: readonly Sample[], windowMs: number): read
   const periodMs = windowMs / periods
   const levels = mediansPer(periodMs, samples)
   const changes = [...levels].flatMap(([number, { at }]) => {
+    const across: number[] = []
     // The periods are numbered from the end.
-    const across = Array.from({ length: periods + 1 }, (_, later) => number - later).flatMap((own) => {
-      const [level, before] = [levels.get(own), levels.get(own + periods)]
-      return level && before && level.at < at + windowMs ? level.value - before.value : []
-    })
+    for (let later = number; later >= number - periods; later--) {
+      const level = levels.get(later)
+      const before = levels.get(later + periods)
+      if (level && before && level.at < at + windowMs) across.push(level.value - before.value)
+    }
     return across.length < minPeriods || at < start + minPeriods * periodMs ? [] : [{ at, by: mean(across) }]
   })
   return changes.length === 0 ? [] : sudden(changes, windowMs)
