@@ -3,13 +3,13 @@ import { facts, type Snapshot } from '@restate-preflight/core'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { simulate, type Step } from '@restate-preflight/testkit/simulation'
 import { expect, it } from 'vitest'
-import { getReportOf, listedFacts, listReportOf } from '../src/commands/metadata/in-snapshot.ts'
+import { getReportOf, listReportOf, readForList } from '../src/commands/metadata/in-snapshot.ts'
 
 const snapshotAfter = async (...steps: readonly Step[]): Promise<Snapshot> => {
   await using simulated = await simulate({ partitions: 1 })
   await simulated.run(steps)
   await using cluster = openCluster({ addresses: parseAddresses(simulated.node('n1').address) })
-  return await cluster.collect({ needs: listedFacts })
+  return await readForList({ collect: cluster.collect, live: true }, new AbortController().signal)
 }
 
 it('lists all keys of a snapshot, and shows their values', async () => {

@@ -9,12 +9,14 @@ import {
   type MetadataListReport,
   type MetadataListRow,
   reportSchemaVersion,
+  type SnapshotSource,
 } from '@restate-preflight/engine'
+import { everyRunReads } from '@restate-preflight/engine/parts'
 import { advised, nodeIn } from './access.ts'
 import { absentKey, undecodableKey } from './get.ts'
 
 /** IDs of the facts needed to list all keys. The advice for errors depends on the state of the metadata servers. */
-export const listedFacts: ReadonlySet<string> = new Set(
+const listedFacts: ReadonlySet<string> = new Set(
   [
     facts.stored,
     facts.nodesConfiguration,
@@ -25,6 +27,13 @@ export const listedFacts: ReadonlySet<string> = new Set(
     facts.ident,
   ].map(({ id }) => id),
 )
+
+/** Reads all keys. Before provisioning, it also reads what `status` does, because the advice depends on the other nodes. */
+export const readForList = async (source: SnapshotSource, signal: AbortSignal): Promise<Snapshot> => {
+  const snapshot = await source.collect({ needs: listedFacts, signal })
+  if (!source.live || lifecycleOf(snapshot).state !== 'unprovisioned') return snapshot
+  return source.collect({ needs: new Set([...listedFacts, ...everyRunReads.map(({ id }) => id)]), signal })
+}
 
 /** The report of all keys in a snapshot. */
 export const listReportOf = (snapshot: Snapshot): MetadataListReport => {

@@ -51,9 +51,9 @@ Exit codes: 0 all keys were read and decoded, 1 a key cannot be decoded, 3 a key
       process.exitCode = endOfWatch(signal)
       return
     }
-    const { listedFacts, listReportOf } = await import('./in-snapshot.ts')
+    const { listReportOf, readForList } = await import('./in-snapshot.ts')
     await using source = await run.open()
-    const snapshot = await source.collect({ needs: listedFacts, signal })
+    const snapshot = await readForList(source, signal)
     const report = listReportOf(snapshot)
     const damaged = report.keys.some(({ summary }) => summary?.failure != null)
     const unread = report.keys.some(({ error }) => error !== null)
