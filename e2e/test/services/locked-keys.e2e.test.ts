@@ -35,7 +35,7 @@ it('names the release that has locked the keys, and its steps back lose no call'
     findings
       .map(({ key, details, actions }) => ({
         name: String(key),
-        namesRelease: details.startsWith('It began with revision 2'),
+        namesRelease: details.includes('It began with revision 2'),
         goesBack: stepsText(actions).includes('--accept rollback'),
         firstStep: actions[0]?.text.slice(0, 35),
       }))

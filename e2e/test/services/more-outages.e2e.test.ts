@@ -30,8 +30,9 @@ it('fails for calls that never start, although no check knows why', async () => 
   expect(problems(report)).toEqual(['services/calls-succeed all-stuck cluster'])
   expect(report.cluster.impact).toMatchObject({
     problem: 'all calls to Shop/view are stuck',
-    effect: expect.stringContaining('5 calls wait. Calls were accepted, but Restate does not start them.'),
+    effect: expect.stringMatching(/5 calls wait\. The nodes/),
   })
+  expect(report.findings[0]?.details).toMatch(/^Calls were accepted, but Restate does not start them\./)
 })
 
 it('names the one node that does not reach a service', async () => {

@@ -84,7 +84,7 @@ export const describeOutages = (version: ServerVersion): void => {
       expect(outagesIn(report)).toEqual([...failing, ...stuck].toSorted())
       expect(report.cluster.impact.effect).toMatch(/^Since revision 2 was registered \d+ (?:s|min) ago\. /)
       expect(report.findings.find(({ message }) => message === 'all-fail')?.details).toMatch(
-        /^It began with revision 2, .* Error: RT0007, cart is undefined\.$/,
+        /^Error: RT0007, cart is undefined\. It began with revision 2, /,
       )
     })
 

@@ -139,7 +139,7 @@ describe('services on a real server', () => {
     expect(findingOf(report, 'services/calls-succeed')).toMatchObject({
       severity: 'high',
       summary: '1 call is paused in Cart',
-      details: `Handler: charge. Deployment: ${latestCart}. Error: RT0007, the bank is closed.`,
+      details: `Error: RT0007, the bank is closed. Handler: charge. Deployment: ${latestCart}.`,
       impact: expect.stringMatching(/^101 calls wait, the oldest for \d+ (?:s|min)\.$/),
     })
     expect(findingOf(report, 'services/no-deadlocks')).toMatchObject({ severity: 'high', magnitude: 102 })

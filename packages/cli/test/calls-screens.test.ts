@@ -251,7 +251,7 @@ describe('check', () => {
   it.each(Object.entries(fixes))('does not blame a fix for calls that are %s', async (_, calls) => {
     const [finding, ...more] = (await judge(scene(...calls).build(), { select: ['services'] })).findings
     expect([finding?.severity, more]).toEqual(['high', []])
-    expect(finding?.details).toMatch(new RegExp(`^It began before the latest registration.*${old}`))
+    expect(finding?.details).toMatch(new RegExp(`It began before the latest registration.*${old}`))
     expect(JSON.stringify([finding?.details, finding?.actions])).not.toMatch(
       new RegExp(`${latest}|roll back`),
     )

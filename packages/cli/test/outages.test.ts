@@ -102,8 +102,16 @@ describe('an outage that no check explains', () => {
     expect(await check(() => cart({ lastSuccessSeconds: 61, unmoved: [unmovedCalls()] }))).toMatchObject({
       exitCode: 1,
       found: ['services/calls-succeed all-stuck'],
-      effect:
-        'For 1 min. 5 calls wait. Calls have reached the service, but it sends neither a step nor a result. The nodes are healthy.',
+      effect: 'For 1 min. 5 calls wait. The nodes are healthy.',
+      report: {
+        findings: expect.arrayContaining([
+          expect.objectContaining({
+            details: expect.stringMatching(
+              /^Calls have reached the service, but it sends neither a step nor a result\./u,
+            ),
+          }),
+        ]),
+      },
     })
   })
 

@@ -1,5 +1,5 @@
 import { facts } from '../../facts/facts.ts'
-import type { CallError, CallGroup, CallPosition } from '../../model/index.ts'
+import type { CallError, CallGroup, CallPosition, FailingCalls } from '../../model/index.ts'
 import { type Snapshot, valueOf } from '../../snapshot/snapshot.ts'
 import { elapsed } from '../../words/quantities.ts'
 import { handlerKey } from '../handler-key.ts'
@@ -9,7 +9,7 @@ import { mostlyHang } from './delays.ts'
 import type { CallVerdict } from './judge.ts'
 import { countOf, isOpen } from './series.ts'
 
-/** The error of these calls, or a sentence that says what they wait for. */
+/** The error of these calls, or sentences that say what they wait for. The error of a call that holds their key comes first. */
 export const describeCalls = (
   groups: readonly CallGroup[],
   { lateSeconds, trouble, doubt }: CallVerdict,
@@ -21,12 +21,15 @@ export const describeCalls = (
   const [open, awaited] = [typical(groups.filter(isOpen)), typical(awaitedBy(groups, snapshot))]
   const slow = mostlyHang(groups) ? undefined : groups.findLast((group) => !isOpen(group))
   const isNamed = open?.lock !== undefined || open?.limit !== undefined || open?.position?.kind === 'step'
+  const holder = open && findHolder(open, snapshot)
   return [
+    holder && describeHolderError(holder),
     slow &&
       `Calls take ${durationText(slow.seconds * 1_000)}, and are late after ${durationText(lateSeconds * 1_000)}`,
-    awaited && `Calls wait for calls to ${handlerKey(awaited)}, which ${doing(awaited)}`,
-    awaited === undefined && (slow === undefined || isNamed) ? open && `Calls ${doing(open)}` : undefined,
-    open && holderText(open, snapshot),
+    awaited && `Calls wait for calls to ${handlerKey(awaited)}, which ${doing(awaited, snapshot)}`,
+    awaited === undefined && (slow === undefined || isNamed)
+      ? open && `Calls ${doing(open, snapshot)}`
+      : undefined,
   ]
     .filter((sentence) => sentence !== undefined)
     .join('. ')
@@ -36,14 +39,26 @@ const errorWords = ({ code, reason, step }: Omit<CallError, 'status' | 'kind'>):
   (code === undefined ? '' : `${code}, `) +
   (step === undefined ? reason : `${reason.replace(/[\s.:]+$/, '')}, in the step ${JSON.stringify(step)}`)
 
-/** For calls that wait for a key: the error of the calls that most of them wait for. */
-const holderText = ({ service, state }: CallGroup, snapshot: Snapshot): string | undefined => {
-  const [holder] = (state.startsWith('behind') ? (valueOf(snapshot, facts.failingCalls) ?? []) : [])
+/** For calls that wait for a key: the failing calls that most of them wait for. */
+const findHolder = ({ service, state }: CallGroup, snapshot: Snapshot): FailingCalls | undefined =>
+  (state.startsWith('behind') ? (valueOf(snapshot, facts.failingCalls) ?? []) : [])
     .filter((calls) => calls.service === service && calls.queued > 0)
-    .sort((a, b) => b.queued - a.queued)
-  if (holder?.reason == null) return undefined
+    .sort((a, b) => b.queued - a.queued)[0]
+
+const describeHolderError = (holder: FailingCalls): string | undefined => {
   const { code, reason, step } = holder
-  return `Error of ${handlerKey(holder)}: ${errorWords({ code: code ?? undefined, reason, step })}`
+  if (reason === null) return undefined
+  const error = errorWords({ code: code ?? undefined, reason, step }).replace(/[\s.:]+$/, '')
+  return `Error of ${handlerKey(holder)}: ${error}`
+}
+
+/** Why the call that holds the key of these calls does not go on. Undefined if the snapshot does not show it. */
+const describeHolderState = (group: CallGroup, snapshot: Snapshot): string | undefined => {
+  const holder = findHolder(group, snapshot)
+  if (holder !== undefined) return holder.status === 'paused' ? 'is paused' : 'is being retried'
+  const groups = valueOf(snapshot, facts.outcomes)?.groups ?? []
+  const isUnstarted = groups.some(({ service, state }) => service === group.service && state === 'unstarted')
+  return isUnstarted ? 'has not started' : undefined
 }
 
 /** If most of these calls wait: the open calls that their service has made since, and that have not just begun. */
@@ -93,14 +108,14 @@ const mostFrequent = (
 ): readonly CallGroup[] =>
   [...Map.groupBy(groups, keyOf).values()].sort((a, b) => countOf(b) - countOf(a))[0] ?? []
 
-const doing = (group: CallGroup): string => {
+const doing = (group: CallGroup, snapshot: Snapshot): string => {
   const { state, service } = group
   const position = positionOf(group)
   if (state === 'retrying') return 'keep failing'
   if (position === undefined && state === 'waiting') return 'wait for a timer, a signal or another call'
   if (position?.kind === 'queue') return 'were accepted, but Restate does not start them'
   const text = positionText(position ?? { kind: 'code' }, service)
-  return state === 'behind-failure' && position?.kind === 'key'
-    ? `${text}, and the call that holds it is retried, paused or not started`
-    : text
+  const isHeld = state === 'behind-failure' && position?.kind === 'key'
+  const holder = isHeld ? describeHolderState(group, snapshot) : undefined
+  return holder === undefined ? text : `${text}, and the call that holds it ${holder}`
 }

@@ -61,8 +61,14 @@ const handlersWording = (
   const names = outages.map(handlerKey)
   const cause = drafts.find((draft) => outages.some((outage) => explainsOutage(draft, outage)))
   const nodes = [...new Set(outages.flatMap((outage) => outage.nodes))]
+  // A finding that shows the outage already says what the calls wait for.
+  const isShown = drafts.some(({ shows = [] }) =>
+    shows.some((one) => one.kind === 'handler' && names.includes(handlerKey(one))),
+  )
   const isUnexplained =
-    cause === undefined && outages.every(({ because, hasLasted }) => because === 'unmoved' && hasLasted)
+    cause === undefined &&
+    !isShown &&
+    outages.every(({ because, hasLasted }) => because === 'unmoved' && hasLasted)
   return {
     problem: handlerProblem(
       outages[0] ?? { because: 'retried' },

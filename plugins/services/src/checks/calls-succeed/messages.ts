@@ -16,12 +16,12 @@ const waiting = '{waiting}, the oldest for {age}.'
 
 const calls = {
   details:
-    '{beginning}{handlers|Handler|Handlers}: {handlers}. {deployments|Deployment|Deployments}: {deployments}. Error: {error}.',
+    'Error: {error}. {beginning}{handlers|Handler|Handlers}: {handlers}. {deployments|Deployment|Deployments}: {deployments}.',
   impact: waiting,
   fix: [inspect],
 } as const
 
-const outage = { ...calls, details: '{beginning}Deployment: {deployments}. Error: {seen}.' } as const
+const outage = { ...calls, details: 'Error: {seen}. {beginning}Deployment: {deployments}.' } as const
 
 const forErrors = [
   { text: 'Find and fix the cause of the error. These calls are not retried:', command: describe },
@@ -31,7 +31,7 @@ const forErrors = [
 const forWaits = [{ text: 'Find out what the calls wait for:', command: describe }, ifIntended] as const
 
 const late = {
-  details: '{beginning}Deployment: {deployments}. {seen}.',
+  details: '{seen}. {beginning}Deployment: {deployments}.',
   impact: '{share} of the last {age} are late.',
   fix: forWaits,
 } as const
@@ -59,7 +59,7 @@ export const messages = {
   },
   'all-stuck': {
     summary: 'All calls to {handlers} are stuck',
-    details: '{beginning}Deployment: {deployments}. No call has succeeded for {age}. {seen}.',
+    details: '{seen}. No call has succeeded for {age}. {beginning}Deployment: {deployments}.',
     impact: '{waiting}.',
     fix: forWaits,
   },

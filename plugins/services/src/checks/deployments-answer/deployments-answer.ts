@@ -26,7 +26,7 @@ import { findWayBack } from '../../rollback.ts'
 import { asOptional, chosenFailing, noteOnPins, stepsToLatest, stepToKill } from '../../steps.ts'
 
 const texts = {
-  details: '{beginning}Deployment: {deployment}. Error: {error}.',
+  details: 'Error: {error}. {beginning}Deployment: {deployment}.',
   impact: '{waiting}, the oldest for {age}.',
 } as const
 
