@@ -22,13 +22,16 @@ export const watchIn = ({ read, write }: Access): Watch => ({
   change: (cluster, decide) => write((session) => changeState(session, cluster, decide)),
   changeFleet: (change) => write((session) => changeFleet(session, change)),
   now: () => read(({ db }) => timeOf(db)),
-  alerts: ({ cluster, before = Number.MAX_SAFE_INTEGER, limit }) =>
+  alerts: ({ cluster, idPrefix = '', before = Number.MAX_SAFE_INTEGER, limit }) =>
     read(async (session) => {
       const rows = await session.db
         .selectFrom('alert')
         .selectAll()
         .where('position', '<', before)
         .$if(cluster !== undefined, (query) => query.where('cluster', '=', cluster ?? ''))
+        .$if(idPrefix !== '', (query) =>
+          query.where(sql`substr(id, 1, ${sql.lit(idPrefix.length)})`, '=', idPrefix),
+        )
         .orderBy('position', 'desc')
         .limit(limit)
         .execute()

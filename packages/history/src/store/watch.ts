@@ -84,6 +84,8 @@ export interface LatestRun {
 export interface AlertsQuery {
   /** Default: all clusters. */
   readonly cluster?: string | undefined
+  /** Only the alerts whose ID starts with this text. */
+  readonly idPrefix?: string
   readonly before?: number | undefined
   readonly limit: number
 }

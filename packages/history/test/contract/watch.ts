@@ -116,6 +116,14 @@ export const describeWatch = ({ newLocation }: TestBackend) =>
       ])
     })
 
+    it('finds alerts by the beginning of their ID, in which no character is a pattern', async () => {
+      await using history = await openHistory(await newLocation())
+      const alerts = ['a_-1', 'ab-1', 'a_-2', 'a_b-1'].map((id) => ({ id, body: {}, receivers: [] }))
+      await history.watch.change('shop', () => ({ state: {}, alerts }))
+      const found = await history.watch.alerts({ idPrefix: 'a_-', limit: 9 })
+      expect(found.map(({ id }) => id)).toEqual(['a_-2', 'a_-1'])
+    })
+
     it('lists the last 1,000 alerts of a cluster in pages', async () => {
       await using history = await openHistory(await newLocation())
       const { watch } = history
