@@ -36,6 +36,7 @@ export { doubtRules, judgeRules, outageRules } from './calls/judge/rules.ts'
 export { freshSeconds, thresholds } from './calls/judge/thresholds.ts'
 export { type HandlerVerdict, handlerVerdicts, retainsCalls } from './calls/judge/handler-verdicts.ts'
 export { quantileSeconds, countOf, countOlder, isOpen } from './calls/judge/series.ts'
+export { withoutAddressFlag } from './error/address-steps.ts'
 export { jsonErrorPosition } from './error/json-position.ts'
 export { fixedShare, pValueOf } from './calls/judge/shares.ts'
 export { roundedSeconds } from './calls/rounded-seconds.ts'
@@ -250,6 +251,7 @@ export {
   bytesText,
   dayMs,
   elapsed,
+  elapsedToSecond,
   formatDuration,
   hourMs,
   percent,

@@ -1,5 +1,5 @@
 import { type ClusterState, counted, type NameOf, type NodeState } from '@restate-preflight/core'
-import { elapsed } from '@restate-preflight/core/host'
+import { elapsedToSecond } from '@restate-preflight/core/host'
 import {
   describeChange,
   type HistoryEvent,
@@ -145,7 +145,7 @@ const durationOf = ({ since, lastSeenAt, until }: HistoryEvent, now: string): st
     number,
     number,
   ]
-  return `for ${end - seen > seen - start ? 'at most ' : ''}${elapsed(end - start)}`
+  return `for ${end - seen > seen - start ? 'at most ' : ''}${elapsedToSecond(end - start)}`
 }
 
 /** States that are not adjectives. */

@@ -16,6 +16,7 @@ import {
   type MarkedAction,
   redirectionText,
   shellWord,
+  withoutAddressFlag,
   withoutOtherCaveats,
 } from '@restate-preflight/core/host'
 import type { StatusReport } from '@restate-preflight/engine'
@@ -38,7 +39,8 @@ type ClusterSettings = Pick<Settings, 'addresses' | 'addressMap' | 'tls'> &
       | 'environment'
       | 'origins'
     >
-  >
+  > &
+  Pick<Destination, 'isServed'>
 
 /** The cluster that commands should reach. */
 interface Destination {
@@ -57,6 +59,8 @@ interface Destination {
   readonly isImplied?: boolean
   /** Whether the cluster is the default or that of a file. `calls` would then read another one than `restate` changes. */
   readonly isUnnamed?: boolean
+  /** Whether the steps are read in a dashboard or an alert. */
+  readonly isServed?: boolean | undefined
   /** The versions of the servers. */
   readonly versions?: readonly string[]
 }
@@ -87,6 +91,7 @@ export const onSameCluster = <Report extends object>(
     kubernetes: place ?? (usesKubernetes === true ? { namespace, context, statefulSet: null } : undefined),
     serving: serving ?? answeringAddress(report, snapshot),
     isUnnamed: 'from' in flags || (settings.origins?.addresses === 'default' && settings.adminUrl == null),
+    isServed: settings.isServed,
     isImplied: usesKubernetes === true && (namespace ?? context) === null,
     versions: (report as Clustered).cluster?.versions ?? [],
   }) as Report
@@ -113,7 +118,8 @@ export const onSameClusters = <All extends { readonly reports: readonly StatusRe
 export const completeSteps = (actions: readonly Action[], to: Destination): readonly Action[] =>
   actions.flatMap((action) => {
     const given = commandOf(action)
-    const text = withoutOtherCaveats(action.text, to.versions ?? [])
+    const worded = to.isServed === true ? withoutAddressFlag(action.text) : action.text
+    const text = withoutOtherCaveats(worded, to.versions ?? [])
     const { dangerous: _decided, ...shown }: MarkedAction = action
     if (given === undefined) return text === '' ? [] : { ...shown, text }
     const command = completeCommand(given, to)

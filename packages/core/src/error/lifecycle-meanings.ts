@@ -1,6 +1,7 @@
 import { preflight } from '../steps/command.ts'
 import type { ActionText } from '../steps/action.ts'
 import type { ClusterState, NodeState } from '../model/state.ts'
+import { addressSteps } from './address-steps.ts'
 import type { ErrorCode } from './catalogue.ts'
 
 /** What a code means in some states. A row applies if all its conditions match. The first row that applies is used. */
@@ -38,10 +39,7 @@ export const lifecycleMeanings: Partial<Readonly<Record<ErrorCode, readonly Life
     {
       clusters: ['no-contact'],
       meaning: 'No process listens on the port of the given address, and no other node answers.',
-      fix: [
-        'Start the node, or correct the address in --address or in the configuration. The default is `http://localhost:5122`.',
-        'If restate-server does not start, its log shows why.',
-      ],
+      fix: [addressSteps.correct, 'If restate-server does not start, its log shows why.'],
     },
   ],
   RP3001: [

@@ -61,6 +61,13 @@ export const elapsed = (ms: number): string => {
   return `${Math.floor(ms / unit.ms)} ${symbol}${next === null || rest === 0 ? '' : ` ${rest} ${next.symbol}`}`
 }
 
+/** Like `elapsed`, with the seconds of the first ten minutes: `2 min 55 s`. For the length of an outage, which users compare with their own figures. */
+export const elapsedToSecond = (ms: number): string => {
+  const rounded = Math.round(ms / 1_000) * 1_000
+  const seconds = rounded > minute.ms && rounded < 10 * minute.ms ? (rounded % minute.ms) / 1_000 : 0
+  return seconds === 0 ? elapsed(rounded) : `${elapsed(rounded)} ${seconds} s`
+}
+
 /** Each unit with the smaller one that is shown next to it. Seconds do not matter next to minutes. */
 const elapsedUnits = [
   { ...day, next: hour },

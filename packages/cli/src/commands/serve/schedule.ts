@@ -96,4 +96,4 @@ const variantOf = ({ settings, loaded, prepared, selection, tool }: ScheduleInpu
 export const completerOf =
   (settings: Settings) =>
   <R extends Report | StatusReport>(report: R): R =>
-    onSameCluster(report, clusterFlagsFor(settings), settings)
+    onSameCluster(report, clusterFlagsFor(settings), { ...settings, isServed: true })

@@ -1,5 +1,6 @@
 import { kubectl } from '../../steps/command.ts'
 import { failingPods, podsIn, stepsForFailingPods } from '../../checks/pod-steps.ts'
+import { addressSteps } from '../../error/address-steps.ts'
 import { isWithoutNodes } from '../../evaluate/scope.ts'
 import { identOf } from '../cluster-view.ts'
 import type { ClusterStateDefinition } from '../definition.ts'
@@ -29,7 +30,7 @@ export const noContact: ClusterStateDefinition = {
     return [
       'Check that the addresses are fabric addresses (default port: 5122) and that the nodes are running.',
       'If restate-server does not start, its log shows why.',
-      'Pass another address of the cluster with --address.',
+      addressSteps.add,
     ]
   },
 }
