@@ -18,6 +18,7 @@ interface Alert {
   readonly change: string
   readonly severity: string
   readonly answer: string
+  readonly link: string
 }
 
 const soon = { ...eventually, interval: 500 }
@@ -131,8 +132,23 @@ describe.skipIf(browser.skip !== undefined)(
       expect(events).toMatch(new RegExp(`revision 2 of Cart was registered \\(${release}\\).*Cart/add`, 'su'))
       for (const cluster of ['shop', 'admin'])
         await expect.poll(() => availabilityOf(cluster), soon).toBeLessThan(100)
-      await page.locator('.availability', { hasText: /Cart:\s+\d\d?(?:\.\d+)?%/u }).waitFor()
-      expect(await page.locator('.availability').first().innerText()).toMatch(/^Cluster: 100% /u)
+      await laneOf('Cart')
+        .getByText(/^\d\d?(?:\.\d+)?% available/u)
+        .waitFor()
+      expect(await laneOf('Cluster').innerText()).toContain('100% available')
+      expect(await laneOf('Cluster').locator('.bad').count()).toBe(0)
+      expect(Number.parseFloat(await page.locator('.availability strong').innerText())).toBeLessThan(100)
+    })
+
+    it('shows the error and the release on the page of the incident', async () => {
+      await page.goto(lastAlerts()[0]?.link ?? '')
+      expect(await page.locator('#advice .excerpt').first().innerText()).toMatch(
+        /^Error: RT0007, Cannot read/u,
+      )
+      expect(await page.locator('#changes').innerText()).toContain(
+        `revision 2 of Cart was registered (${release})`,
+      )
+      await page.getByRole('link', { name: 'shop', exact: true }).first().click()
     })
 
     it('reports that the incident gets worse with a second handler', async () => {
@@ -167,6 +183,25 @@ describe.skipIf(browser.skip !== undefined)(
       expect(stdout.replaceAll(/\s+/gu, ' ')).toMatch(
         /revision 2 of Cart was registered .*Cart\/add.*\(for /u,
       )
+      await cartRow().getByRole('link').click()
+      await page.getByText(/No outage now\. The last outage ended on .* UTC, after /u).waitFor()
+      await page.getByRole('link', { name: 'last incident' }).click()
+      await page.getByRole('heading', { level: 1, name: /Resolved: shop: .*Cart\/add/u }).waitFor()
+    })
+
+    it('shows until when the incident of a relapse stays open', async () => {
+      broken.add('add')
+      await expect.poll(() => lastAlerts()[0]?.change, soon).toBe('opened')
+      await page.goto(lastAlerts()[0]?.link ?? '')
+      broken.clear()
+      await page.getByRole('heading', { level: 1, name: 'Quiet for now' }).waitFor()
+      const [seen = '', until = ''] = await Promise.all(
+        (await page.locator('#held time').all()).map(async (time) =>
+          String(await time.getAttribute('datetime')),
+        ),
+      )
+      expect(Date.parse(until) - Date.parse(seen)).toBe(30 * 60_000)
+      expect(lastAlerts()[0]?.change).not.toBe('resolved')
     })
   },
 )

@@ -21,6 +21,7 @@ interface Alert {
   readonly change: string
   readonly answer: string
   readonly effect: string
+  readonly link: string
   readonly findings: readonly { readonly summary: string }[]
 }
 
@@ -48,6 +49,8 @@ describe.skipIf(skip !== undefined)(
     let active: () => Promise<readonly ManagedAlert[]>
     let running: Browser
     let page: Page
+    /** The tab that the link of the alert has opened. */
+    let incidentPage: Page
 
     beforeAll(async () => {
       if (browser.skip !== undefined) return
@@ -148,6 +151,17 @@ describe.skipIf(skip !== undefined)(
       expect(JSON.stringify(alerts)).not.toContain('no node answers')
     })
 
+    it('leads from the alert to its incident, with what to do on the first screen of a phone', async () => {
+      incidentPage = await page.context().newPage()
+      incidentPage.setDefaultTimeout(50_000)
+      await incidentPage.setViewportSize({ width: 390, height: 844 })
+      await incidentPage.goto(alerts.at(-1)?.link ?? '')
+      expect(await incidentPage.locator('h1').innerText()).toMatch(/Ongoing: shop: .*n1/u)
+      const step = incidentPage.locator('#advice .steps li').first()
+      expect(await step.innerText()).toMatch(/start/iu)
+      expect((await step.boundingBox())?.y).toBeLessThan(800)
+    })
+
     it('lets a new process with --record find the other nodes', async () => {
       const { stdout } = await preflight([
         'check',
@@ -172,6 +186,7 @@ describe.skipIf(skip !== undefined)(
       const outage = {
         labels: { incident, cluster: 'shop', severity: 'critical' },
         annotations: { description: expect.stringContaining('All calls wait') },
+        generatorURL: incidentPage.url(),
       }
       await expect.poll(active, soon).toMatchObject([outage])
       await expect
@@ -191,7 +206,19 @@ describe.skipIf(skip !== undefined)(
       expect(new Set(alerts.map(({ id }) => id)).size).toBe(alerts.length)
     })
 
-    it('shows the value of a chart under the pointer with its local time, also after the next check', async () => {
+    it('shows the end on the open page of the incident, with all its messages', async () => {
+      await incidentPage.getByRole('heading', { level: 1, name: /Resolved: shop: .*stalled/u }).waitFor()
+      expect(await incidentPage.locator('.hero').innerText()).toMatch(
+        /is over\.\s+Lasted \d.*first seen .*UTC.*ended /su,
+      )
+      const own = alerts.filter(({ link }) => link === incidentPage.url())
+      expect(await incidentPage.locator('#messages li').count()).toBe(own.length)
+      expect(await incidentPage.locator('#events').innerText()).toMatch(/n1 \(N\d\) was unreachable/u)
+      expect(await incidentPage.locator('.steps').count()).toBe(0)
+      await incidentPage.close()
+    })
+
+    it('shows the value of a chart under the pointer with its time, also after the next check', async () => {
       const figure = page.locator('figure', { has: page.locator('#trend-findings') })
       const chart = figure.locator('.u-over')
       const shown = () => figure.locator('.ends > *').allInnerTexts()
@@ -201,7 +228,7 @@ describe.skipIf(skip !== undefined)(
       const [first = 0] = times
       const atFirst = [
         String(values[0]),
-        expect.stringContaining(new Date((first + 5.5 * 3_600) * 1_000).toISOString().slice(11, 19)),
+        expect.stringContaining(`${new Date(first * 1_000).toISOString().slice(11, 19)} UTC`),
       ]
       await chart.hover({ position: { x: 1, y: 20 } })
       await expect.poll(shown, soon).toEqual(atFirst)
@@ -211,20 +238,31 @@ describe.skipIf(skip !== undefined)(
       await expect.poll(shown, soon).toEqual([expect.any(String), `highest ${Math.max(...values)}`])
     })
 
-    it('shows the past incident in local time, and opens its report', async () => {
+    it('shows the past incident in UTC, and leads through its report back to the cluster', async () => {
       await page.locator('.lane .bad').last().hover()
       expect(await page.locator('#tooltip').innerText()).toMatch(/^unreachable\n/u)
       expect(Number.parseFloat(await page.locator('.availability strong').innerText())).toBeLessThan(100)
+      const link = page.locator('#timeline').getByRole('link', { name: 'incident' }).first()
+      expect(alerts.map((alert) => alert.link)).toContain(`${url}${await link.getAttribute('href')}`)
       await page.goto(`${url}/alerts?cluster=shop`)
-      // The alert that resolves the incident names the problem too, and leads to the report without it.
+      // The alert that resolves the incident names the problem too, and has the report without it.
       const row = page
         .locator('.alerts li', { hasText: /all \d+ partitions are stalled/u, hasNotText: /resolved/iu })
         .first()
       const time = row.locator('time')
-      const inKolkata = new Date(Date.parse((await time.getAttribute('datetime')) ?? '') + 5.5 * 3_600_000)
-      expect(await time.innerText()).toContain(inKolkata.toISOString().slice(11, 19))
+      expect(await time.innerText()).toContain(`${(await time.getAttribute('datetime'))?.slice(11, 19)} UTC`)
+      const id = await row.getAttribute('id')
       await row.getByRole('link').click()
+      await page.locator(`#${id}`).getByRole('link', { name: 'Report' }).click()
+      await page.getByText('This is a past report').waitFor()
       await page.getByText('All calls wait.').first().waitFor()
+      await page
+        .getByRole('link', { name: /^Runbook: /u })
+        .first()
+        .click()
+      expect(await page.locator('h2').first().innerText()).toBe('What to do')
+      await page.getByRole('link', { name: 'shop', exact: true }).click()
+      await page.locator('#timeline').waitFor()
     })
 
     it('has metrics that promtool accepts', async () => {
@@ -250,7 +288,8 @@ describe.skipIf(skip !== undefined)(
       page.on('pageerror', ({ message }) => trouble.push(message))
       await page.emulateMedia({ colorScheme })
       await page.setViewportSize({ width, height: 900 })
-      for (const path of ['/', '/alerts', '/clusters/shop']) {
+      const incident = new URL(alerts.at(-1)?.link ?? '').pathname
+      for (const path of ['/', '/alerts', incident, '/checks/health/node-alive', '/clusters/shop']) {
         await page.goto(url + path)
         await page.locator('#connection.live').waitFor()
         expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width)

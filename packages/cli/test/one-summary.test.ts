@@ -18,6 +18,8 @@ interface Situation extends Circumstances {
   readonly name: string
   readonly snapshot: () => Snapshot | Promise<Snapshot>
   readonly first: string
+  /** The first line on the dashboard, if it has another symbol. */
+  readonly served?: string
   /** The lines of the plugins: name, grade and results. */
   readonly plugins: readonly (readonly [string, string | null, string])[]
   /** The number of checks that are listed or counted as having no result. Default 0. */
@@ -113,6 +115,7 @@ const situations: readonly Situation[] = [
     name: 'a dead cluster',
     snapshot: () => recordingOf('no-contact'),
     first: '? production: no node answers',
+    served: '✗ production: no node answers',
     plugins: [['provisioning', null, '1 unknown']],
     unknown: 1,
     last: 'Inconclusive: no check could run · exit 3',
@@ -321,7 +324,8 @@ describe.each(situations)('$name', (situation) => {
 
   it.each(Object.entries(readers))('reads the same in the format %s', async (format, reader) => {
     const text = (await reader.text(report)).replaceAll(/\s+/gu, ' ')
-    for (const part of [first, ...plugins.map((line) => reader.pluginLine(...line)), ...shows])
+    const headline = format === 'dashboard' ? (situation.served ?? first) : first
+    for (const part of [headline, ...plugins.map((line) => reader.pluginLine(...line)), ...shows])
       expect(text).toContain(part)
     expect(reader.unknown(text)).toBe(unknown)
     // A check of the dashboard has no exit code.

@@ -4,6 +4,7 @@ import { clusterBuilder, memberReads } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { builtinPlugins } from '../src/plugins/builtin-plugins.ts'
 import { judge } from './judge.ts'
+import { recordingOf } from './scenarios.ts'
 
 const { clusterPage, storePage, summaryOf } = await import('@restate-preflight/server')
 
@@ -53,4 +54,12 @@ it('keeps the store green during a finding about something else', async () => {
     'good',
     'good',
   ])
+})
+
+it('advises to start a member that is down, and not to add more', async () => {
+  const report = await judge(recordingOf('node-killed'))
+  const summary = summaryOf({ name: 'shop', status: report, report, others: [] }, Infinity, 0)
+  const { markup } = storePage({ report, summary, past: null, periodMs: 1 }).main
+  expect(markup).toMatch(/Cause: n3 \(N3\) does not answer.*Start /su)
+  expect(markup).not.toContain('Run at least three nodes')
 })

@@ -15,6 +15,7 @@ it('weighs each run by the time until the next one, and leaves out pauses', () =
 
 it('never rounds an outage away', () => {
   expect(availabilityOf(readings([0, false], [1, true], [1_000_000, true]), [])?.percent).toBe(99.99)
+  expect(availabilityOf(readings([0, true], [60, false]), [])?.percent).toBe(99.99)
 })
 
 it('is unknown after a single run', () => {

@@ -84,9 +84,10 @@ export const availabilityOf = (
     if (!isAvailable) unavailableMs += ms
   }
   if (checkedMs === 0) return null
+  // An outage never shows as 100, even if only the last run has seen it.
+  const highest = readings.every(({ isAvailable }) => isAvailable) ? 100 : 99.99
   return {
-    // Rounded down, so that an outage never shows as 100.
-    percent: Math.floor((10_000 * (checkedMs - unavailableMs)) / checkedMs) / 100,
+    percent: Math.min(Math.floor((10_000 * (checkedMs - unavailableMs)) / checkedMs) / 100, highest),
     checkedSeconds: Math.round(checkedMs / 1_000),
     unavailableSeconds: Math.round(unavailableMs / 1_000),
   }

@@ -11,6 +11,7 @@ import { failing, reportOf } from '../test/reports.ts'
 import { afterRun, type AlertState, noIncidents } from './alerts/incidents.ts'
 import { clusterPage } from './dashboard/cluster.ts'
 import { documentOf } from './dashboard/document.ts'
+import { incidentPage } from './dashboard/incident.ts'
 import { overviewPage } from './dashboard/overview.ts'
 import { summaryOf } from './summary.ts'
 import { timelineOf } from './timeline.ts'
@@ -133,7 +134,7 @@ const changesIn = (runs: readonly Report[], before = noIncidents) => {
     profile: 'default',
     failsSoon: () => true,
     profiles: ['default', 'audit'],
-    link: '',
+    url: '',
   }
   let state: AlertState = before
   const changes = inOrder(runs).map((report) => {
@@ -151,6 +152,28 @@ it('keeps an incident that relapses open until it has been quiet for 30 minutes'
   expect(changesIn([out, healthy, out, healthy, out, more, out, ...quiet, out, healthy]).changes).toBe(
     `opened resolved opened - - worse better ${'- '.repeat(29)}resolved opened resolved`,
   )
+})
+
+it('shows until when an incident that has relapsed stays open', async () => {
+  const healthy = await shop()
+  const out = broken(healthy, ['add'])
+  const pageAfter = (...runs: readonly Report[]): string => {
+    const { state } = changesIn(runs)
+    const alerts = [state.incidents[0]?.last ?? expect.unreachable()] as const
+    return incidentPage({ alerts, state, watched: undefined, past: null, now: start }).main.markup
+  }
+  expect(pageAfter(out, healthy, out, healthy)).toMatch(
+    /Quiet for now.*stays open\s+until\s.*Jan 5, 12:32:00 UTC/su,
+  )
+  expect(pageAfter(out, healthy, out, healthy, out)).not.toContain('stays open')
+})
+
+it('leaves the runs of an audit out of the charts', async () => {
+  const healthy = await shop()
+  const audit = await reportOf('shop', failing(), undefined, { profile: 'audit' })
+  const { timeline } = await shownAfter(healthy, audit, healthy)
+  const { points = [] } = timeline.trends.find(({ id }) => id === 'findings') ?? {}
+  expect(points.map(({ at }) => at)).toEqual([minute(0), minute(2)])
 })
 
 describe('availability and the timeline count an outage', () => {
@@ -232,6 +255,8 @@ describe('a release that breaks a handler', () => {
       'Cart: all calls to Cart/add fail at 12:02 UTC; revision 2 of Cart was registered (dp_2) at 12:00 UTC',
       'Stock: no outage',
     ])
+    expect(/id="lane-cluster".*?<\/svg>/su.exec(page)?.[0]).toMatch(/^(?!.*class="bad").*100% available/su)
+    expect(page).toContain('<strong>99.99% available</strong>')
   })
 
   it('gets no check mark from a profile that does not count it', async () => {

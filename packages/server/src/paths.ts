@@ -9,5 +9,13 @@ export const servicePath = (cluster: string, service: string): string =>
 export const runPath = (cluster: string, run: string): string =>
   `${clusterPath(cluster)}/runs/${encodeURIComponent(run)}`
 
-/** The documentation of a check. */
-export const checkPath = (id: string): string => `/checks/${id.split('/').map(encodeURIComponent).join('/')}`
+export const incidentPath = (incident: string): string => `/incidents/${encodeURIComponent(incident)}`
+
+/** The runbook of a check. It leads back to the cluster, and begins with the advice for the message. */
+export const runbookPath = (
+  cluster: string,
+  { check, message }: { readonly check: string; readonly message?: string },
+): string => {
+  const query = new URLSearchParams({ cluster, ...(message !== undefined && { message }) })
+  return `/checks/${check.split('/').map(encodeURIComponent).join('/')}?${query.toString()}`
+}

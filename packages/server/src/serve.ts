@@ -97,6 +97,8 @@ export const serve = async (input: ServeInput): Promise<void> => {
       const dueAt = (profile: string) => scheduler?.dueAt(checkKey(watched?.key ?? '', profile)) ?? null
       return auditsOf(cluster, watched?.schedules ?? [], dueAt)
     },
+    now: clock.now,
+    unrecordedAlerts: () => memory.latest(),
     workers: () => workersOf(members),
     assets,
     explain: (check) => setup.explain(check),

@@ -1,14 +1,16 @@
-import { instantOf } from '@restate-preflight/core/host'
+import { dayMs, instantOf } from '@restate-preflight/core/host'
 import type { CallSeries, RegistrationReport, Report } from '@restate-preflight/engine'
 import { type History, registrationsIn, samplesOf } from '@restate-preflight/history'
 import type { LiveCluster } from './live.ts'
-import { recordedOf } from './timeline.ts'
+import { type PastOutage, recordedOf, toPastOutage } from './timeline.ts'
 import { type Trend, trendOf } from './trend.ts'
 
 /** The calls of a service over time, and the registrations of all deployments. */
 export interface ServicePast {
   readonly trends: readonly Trend[]
   readonly registrations: readonly RegistrationReport[]
+  /** The outage of the service, or of the whole cluster, that has ended last. It is searched for at least a day back. */
+  readonly lastOutage: PastOutage | undefined
 }
 
 const plotted = [
@@ -33,7 +35,17 @@ export const servicePastOf = async (
     isSampled: true,
   })
   const periods = await history.periods(recorded.id, { from, kinds: ['deployment'] })
+  const outages = await history.periods(recorded.id, {
+    from: Math.min(from, recorded.lastRunAt - dayMs),
+    kinds: ['outage'],
+  })
   return {
+    lastOutage: outages
+      .filter(({ ended }) => ended !== null)
+      .map(toPastOutage)
+      .filter((outage) => outage.service === service || !outage.isOfServices)
+      .toSorted((a, b) => Date.parse(a.until) - Date.parse(b.until))
+      .at(-1),
     trends: plotted.map((metric) =>
       trendOf({ ...metric, per: 'service' }, samplesOf(runs, metric.id, service)),
     ),

@@ -3,6 +3,7 @@ import { isCounted, isHiddenByWaiver, secondOf, standingOf } from '@restate-pref
 import { outagesInReport, type Report, type StatusReport, type Verdict } from '@restate-preflight/engine'
 import { type Headline, headlineOf, shortAnswerOf } from '@restate-preflight/reporters'
 import type { LiveCluster } from './live.ts'
+import { withoutEnded } from './open-problems.ts'
 
 /** What health endpoints and lists show about a cluster. */
 export interface ClusterSummary {
@@ -38,7 +39,7 @@ export interface ClusterSummary {
 interface OtherResult {
   readonly profile: string
   readonly passed: boolean
-  /** Whether it failed for a reason of its own, and nodes have not changed their state since. */
+  /** Whether it failed for a reason of its own, which no later check has seen end, and nodes have not changed their state since. */
   readonly needsAttention: boolean
   readonly verdict: Verdict
   readonly answer: string
@@ -75,18 +76,23 @@ export const summaryOf = (
     waived: report?.findings.filter(isHiddenByWaiver).length ?? 0,
     advisory: report?.findings.filter((finding) => standingOf(finding) === 'advisory').length ?? 0,
     checkedAt,
-    others: others.map((other) => ({
-      profile: other.run.profile,
-      passed: other.gate.passed,
-      needsAttention:
-        !other.gate.passed &&
-        (report === null ||
-          (shortAnswerOf(other) !== shortAnswerOf(report) && changeSince(other, report) === null)),
-      verdict: other.verdict,
-      answer: shortAnswerOf(other),
-      run: other.run.id,
-      checkedAt: other.run.endedAt,
-    })),
+    others: others.map((other) => summarizeOther(other, report)),
+  }
+}
+
+const summarizeOther = (other: Report, report: Report | null): OtherResult => {
+  const { gate, verdict, run } = other
+  const open = gate.passed ? null : report === null ? other : withoutEnded(other, report)
+  const answer = shortAnswerOf(open ?? other)
+  const isOwn = report === null || (answer !== shortAnswerOf(report) && changeSince(other, report) === null)
+  return {
+    profile: run.profile,
+    passed: gate.passed,
+    needsAttention: open !== null && isOwn,
+    verdict,
+    answer,
+    run: run.id,
+    checkedAt: run.endedAt,
   }
 }
 

@@ -116,7 +116,7 @@ export const timelineOf = async (
   return {
     ...(await historyReport(history, recorded, from, page)),
     ...(await pastIn(history, cluster, recorded, from, pauses)),
-    trends: await trendsIn(history, recorded, from),
+    trends: await trendsIn(history, recorded, from, cluster.report?.run.profile),
     availability: await availabilityIn(history, recorded.id, from, pauses),
     servicesExamined: periods.filter(({ kind }) => kind === 'services').map(durationOf),
     registrations: registrationsIn(periods, Math.max(from, recorded.firstRunAt))
@@ -136,13 +136,20 @@ const pausesIn = async (
   ...(now - lastRunAt > maxPauseMs ? [{ since: lastRunAt, until: now }] : []),
 ]
 
+/** An audit ends long after it has read a count, and has more findings. So its runs would put dips and spikes into the charts. */
 const trendsIn = async (
   history: History,
   { id }: RecordedCluster,
   from: number,
+  profile: string | undefined,
 ): Promise<readonly Trend[]> => {
   const shown = metrics.filter((metric) => metric.id in titles)
-  const runs = await history.numbers(id, { metrics: shown.map((metric) => metric.id), from, isSampled: true })
+  const runs = await history.numbers(id, {
+    metrics: shown.map((metric) => metric.id),
+    profile,
+    from,
+    isSampled: true,
+  })
   return shown.flatMap((metric): readonly Trend[] => {
     const title = titles[metric.id] ?? metric.title
     if (metric.per !== 'service') return [trendOf({ ...metric, title }, samplesOf(runs, metric.id, null))]
@@ -181,12 +188,7 @@ const pastIn = async (
     report === null
       ? []
       : (await history.failures(id, { from, profile: report.run.profile })).map(intervalOf),
-  outages: (await history.periods(id, { from, kinds: ['outage'] })).map((period) => ({
-    ...durationOf(period),
-    isOfServices: isServiceOutage(period.subject),
-    service: serviceIn(period),
-    problem: period.label,
-  })),
+  outages: (await history.periods(id, { from, kinds: ['outage'] })).map(toPastOutage),
   states: (await history.periods(id, { from, kinds: ['cluster', 'node'] })).map(
     ({ subject, value, since, until, ended }) => ({
       node: subject || null,
@@ -196,6 +198,13 @@ const pastIn = async (
       until: ended === null ? null : instantOf(ended),
     }),
   ),
+})
+
+export const toPastOutage = (period: Period): PastOutage => ({
+  ...durationOf(period),
+  isOfServices: isServiceOutage(period.subject),
+  service: serviceIn(period),
+  problem: period.label,
 })
 
 const durationOf = ({ since, until, ended }: Period): Interval => intervalOf({ since, until: ended ?? until })

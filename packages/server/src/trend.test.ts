@@ -30,3 +30,12 @@ it('has as many points for the days with one run an hour as for those with all r
   const { points } = trendOf({ id: 'findings', title: 'findings', unit: 'count', per: 'cluster' }, samples)
   expect(points.filter((point) => Date.parse(point.at) < at(14 * 86_400))).toHaveLength(100)
 })
+
+it('shows no drop of a rate where a second run has read the same count', () => {
+  const samples = [0, 60, 60.5, 120].map((second) => ({ at: at(second), value: 5 * Math.floor(second) }))
+  const { points } = trendOf(
+    { id: 'records-applied', title: 'records', unit: 'total', per: 'cluster' },
+    samples,
+  )
+  expect(points.map(({ value }) => value)).toEqual([5, 5])
+})

@@ -15,7 +15,7 @@ const maxPoints = 200
 
 /** Growing counts become rates. If there are too many points, the highest one of each part is kept, so that peaks remain visible. */
 export const trendOf = ({ id, title, unit }: MetricInfo, samples: readonly Sample[]): Trend => {
-  const values = unit === 'total' ? ratesOf(samples) : samples
+  const values = unit === 'total' ? ratesOf(withoutCloseSamples(samples)) : samples
   const start = values[0]?.at ?? 0
   // The parts have the same duration, because the history keeps fewer runs of earlier days.
   const partMs = values.length <= maxPoints ? 1 : ((values.at(-1)?.at ?? 0) - start + 1) / maxPoints
@@ -29,6 +29,16 @@ export const trendOf = ({ id, title, unit }: MetricInfo, samples: readonly Sampl
     points: [...highest].map(({ at, value }) => ({ at: instantOf(at), value })),
   }
 }
+
+/** The nodes pass their counts on with a delay, so two runs in quick succession can read the same one. */
+const withoutCloseSamples = (samples: readonly Sample[]): readonly Sample[] => {
+  const kept: Sample[] = []
+  for (const sample of samples)
+    if (sample.at - (kept.at(-1)?.at ?? -Infinity) >= minDistanceMs) kept.push(sample)
+  return kept
+}
+
+const minDistanceMs = 4_000
 
 /** A count that falls has started again. */
 const ratesOf = (samples: readonly Sample[]): readonly Sample[] =>

@@ -21,21 +21,29 @@ const maxSteps = 20
 const maxEvidence = 20
 const maxValue = 300
 
-export const findingsSection = (report: Report, summary: Summary): Markup =>
+/** How findings are shown on a site. */
+export interface CardOptions {
+  /** The address of the runbook of a finding. */
+  readonly runbookOf?: ((finding: Finding) => string) | undefined
+  /** Whether the advice is collapsed, so that several findings fit on a screen. Default false. */
+  readonly isCollapsed?: boolean
+}
+
+export const findingsSection = (report: Report, summary: Summary, options: CardOptions): Markup =>
   section(
     'findings',
     'Findings',
-    report.findings.length === 0 ? html`<p>None.</p>` : findingCards(report, summary),
+    report.findings.length === 0 ? html`<p>None.</p>` : findingCards(report, summary, options),
   )
 
 /** At most `limit` findings. Notes, consequences and transient findings are collapsed. */
 export const findingCards = (
   report: Report,
   { findings }: Summary,
+  options: CardOptions,
   limit = maxFindings,
-  urlOfCheck?: (id: string) => string,
 ): Markup => {
-  const card = (finding: Finding): Markup => findingCard(finding, report, urlOfCheck?.(finding.check))
+  const card = (finding: Finding): Markup => findingCard(finding, report, options)
   const shown = [...findings.open, ...findings.waived].slice(0, limit)
   const others = findings.others.slice(0, limit - shown.length)
   const left = report.findings.length - shown.length - others.length
@@ -62,24 +70,37 @@ export const stepsSection = ({ cluster, findings }: Report): Markup | null => {
   return steps.length === 0 ? null : section('steps', 'Next steps', stepList(steps))
 }
 
-/** A finding with its advice. On a site, `checkUrl` is the page of its check, and the advice is collapsed so that several fit on a screen. */
-export const findingCard = (finding: Finding, report: Report, checkUrl?: string): Markup => {
-  const { id, severity, check, summary, details, evidence } = finding
+/** A finding with its advice. One that follows from another has the steps of that cause, because its own would only treat the symptom. */
+export const findingCard = (
+  finding: Finding,
+  report: Report,
+  { runbookOf, isCollapsed = false }: CardOptions,
+): Markup => {
+  const { id, severity, check, key, summary, details, evidence } = finding
+  const cause = report.findings.find((one) => one.id === finding.causedBy)
   const { glyph: sign, tone } = severityMarks[severity]
   const standing = standingOf(finding)
   const isOpen = standing === 'counted' || standing === 'advisory'
+  const reason =
+    standing === 'folded' && cause !== undefined
+      ? `Cause: ${cause.summary}`
+      : capitalized(standingText(finding, report))
   const history = findingHistoryText(finding, report.run.endedAt)
-  return html`<article id="finding-${id}" class="finding ${isOpen ? tone : ''}">
+  return html`<article
+    id="finding-${id}"
+    class="finding ${isOpen ? tone : ''}"
+    data-subject="${check} ${key}"
+  >
     <h3>
       <span class="chip ${isOpen ? tone : 'faint'}">${glyph(sign)} ${severity}</span>
       <span>${prose(summary)}</span>
-      ${checkUrl === undefined ? html`<span class="id">${check}</span>` : html`<a class="id" href="${checkUrl}">${check}</a>`}
+      ${runbookOf === undefined ? html`<span class="id">${check}</span>` : html`<a class="id" href="${runbookOf(cause ?? finding)}">Runbook: ${(cause ?? finding).check}</a>`}
     </h3>
     <p class="excerpt">${prose(details)}</p>
-    ${standing === 'counted' ? null : html`<p class="faint">${prose(capitalized(standingText(finding, report)))}</p>`}
-    <details ${isOpen && checkUrl === undefined ? 'open' : null}>
+    ${standing === 'counted' ? null : html`<p class="faint">${prose(reason)}</p>`}
+    <details ${isOpen && !isCollapsed ? 'open' : null}>
       <summary>What to do <span class="faint">${history}</span></summary>
-      ${stepList(finding.actions)}
+      ${stepList((cause ?? finding).actions)}
       ${textList(findingTexts({ ...finding, actions: [] }, report).filter(([label]) => label !== 'details'))}
       ${
         evidence.length === 0
@@ -110,7 +131,7 @@ export const stepList = (actions: readonly Action[]): Markup => {
   ${
     optional === undefined
       ? null
-      : html`<details>
+      : html`<details class="optional">
           <summary>${counted(optional.length, 'optional step')}</summary>
           <ul class="steps">
             ${optional.map(item)}

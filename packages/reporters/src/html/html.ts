@@ -5,7 +5,7 @@ import { printable } from '../printable.ts'
 import type { Reporter } from '../reporter.ts'
 import { checksSection } from './checks.ts'
 import { gapsSection } from './gaps.ts'
-import { findingsSection, stepsSection } from './findings.ts'
+import { type CardOptions, findingsSection, stepsSection } from './findings.ts'
 import { gateSection } from './gate.ts'
 import { gradeTiles } from './grades.ts'
 import { header } from './header.ts'
@@ -22,15 +22,8 @@ import { waiversSection } from './waivers.ts'
  * The report as a single HTML file without scripts or external resources, which a content security policy enforces. Supports light
  * and dark mode, phones, printing and keyboards.
  */
-export const html: Reporter = (original, { verbose = false } = {}) => {
-  const report = withNamedServers(printable(original))
-  const summary = summarize(report, { verbose })
-  const sections = sectionsOf(report, summary, verbose)
-  const footer = [
-    `${report.tool.name} ${report.tool.version}`,
-    `run ${report.run.id}`,
-    report.run.endedAt,
-  ].join(' · ')
+export const html: Reporter = (report, { verbose = false } = {}) => {
+  const { title, top, sections, footer } = reportParts(report, { verbose })
   // The only text without escaping: a style element does not support it, and the text is fixed.
   const styles: Markup = { markup: `<style>${style}</style>` }
   const page = template`<!doctype html>
@@ -39,24 +32,52 @@ export const html: Reporter = (original, { verbose = false } = {}) => {
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
-<title>${summary.answer}</title>
+<title>${title}</title>
 ${styles}
 </head>
 <body>
 <a class="skip" href="#findings">Skip to the findings</a>
-${header(report, summary)}
-${gradeTiles(summary)}
-<nav aria-label="Contents"><ul>${sections.map(
-    ({ id, name }) => template`<li><a href="#${id}">${name}</a></li>`,
-  )}</ul></nav>
+${top}
 <main>
-${sections.map(({ content }) => content)}
+${sections}
 </main>
-<footer><p>${footer}</p></footer>
+${footer}
 </body>
 </html>
 `
   return page.markup
+}
+
+interface ReportOptions extends CardOptions {
+  readonly verbose?: boolean
+  /** Replaces the symbol in front of the first line. */
+  readonly mark?: Summary['mark']
+}
+
+/** The content of a report, without a document around it. */
+interface ReportParts {
+  readonly title: string
+  /** The result, the grades and the table of contents. */
+  readonly top: Markup
+  readonly sections: readonly Markup[]
+  readonly footer: Markup
+}
+
+export const reportParts = (original: Report, options: ReportOptions): ReportParts => {
+  const report = withNamedServers(printable(original))
+  const { tool, run } = report
+  const summary = summarize(report, { verbose: options.verbose ?? false })
+  const sections = sectionsOf(report, summary, options)
+  const links = sections.map(({ id, name }) => template`<li><a href="#${id}">${name}</a></li>`)
+  const origin = [`${tool.name} ${tool.version}`, `run ${run.id}`, run.endedAt].join(' · ')
+  return {
+    title: summary.answer,
+    top: template`${header(report, { ...summary, mark: options.mark ?? summary.mark })}
+${gradeTiles(summary)}
+<nav aria-label="Contents"><ul>${links}</ul></nav>`,
+    sections: sections.map(({ content }) => content),
+    footer: template`<footer><p>${origin}</p></footer>`,
+  }
 }
 
 interface Section {
@@ -66,12 +87,12 @@ interface Section {
 }
 
 /** Sections without content are omitted. */
-const sectionsOf = (report: Report, summary: Summary, isVerbose: boolean): readonly Section[] => {
+const sectionsOf = (report: Report, summary: Summary, options: ReportOptions): readonly Section[] => {
   const sections: readonly (readonly [string, string, Markup | null])[] = [
-    ['findings', 'Findings', findingsSection(report, summary)],
+    ['findings', 'Findings', findingsSection(report, summary, options)],
     ['steps', 'Next steps', stepsSection(report)],
     ['gaps', 'Not checked', gapsSection(report, summary)],
-    ['gate', 'Gate', gateSection(report, summary, isVerbose)],
+    ['gate', 'Gate', gateSection(report, summary, options.verbose ?? false)],
     ['waivers', 'Waivers', waiversSection(report)],
     ['nodes', 'Nodes', nodesSection(report)],
     ['registered', 'Services', registeredSection(report)],

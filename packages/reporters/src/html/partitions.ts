@@ -56,7 +56,7 @@ const placementTable = (nodes: readonly NodeReport[]): Markup => {
   const left = nodes.length - maxRows
   const name = namesOf(nodes)
   return nodeRows(
-    `Partition leaders (dark) and followers (light), nodesets and sequencers by node${left > 0 ? `; ${left} more nodes are not shown` : ''}.`,
+    `Partitions, nodesets and sequencers by node${left > 0 ? `; ${left} more nodes are not shown` : ''}. Each bar begins with the leaders, and ends with the followers.`,
     ['Node', 'Partitions', 'Leads', 'Follows', 'In nodesets', 'Sequencers'],
     nodes.slice(0, maxRows).map(({ id, partitions, logs }) => {
       const width = (count: number) => ((100 * count) / most).toFixed(2)

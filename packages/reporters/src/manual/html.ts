@@ -1,8 +1,11 @@
-import markdownIt from 'markdown-it'
+import markdownIt, { type Token } from 'markdown-it'
 import type { Markup } from '../html/markup.ts'
 
-/** A page as a part of a document. HTML in the page is escaped. Links to files become text, because the files are not served. */
-export const manualHtml = (markdown: string): Markup => {
+/**
+ * A page as a part of a document. HTML in the page is escaped. Links to files become text, because the files are not served.
+ * `first` are the titles of the section and the subsection that the page begins with, if it has them.
+ */
+export const manualHtml = (markdown: string, first: readonly string[] = []): Markup => {
   const parser = markdownIt({ html: false }).disable('image')
   const tokens = parser.parse(markdown, {})
   let isFile = false
@@ -10,5 +13,20 @@ export const manualHtml = (markdown: string): Markup => {
     if (token.type === 'link_open') isFile = !/^https?:/.test(String(token.attrGet('href')))
     if (token.tag === 'a') token.hidden = isFile
   }
-  return { markup: parser.renderer.render(tokens, parser.options, {}) }
+  return { markup: parser.renderer.render(moveToFront(tokens, first), parser.options, {}) }
+}
+
+const moveToFront = (tokens: Token[], [title, ...below]: readonly string[], level = 2): Token[] => {
+  const starts = tokens.flatMap(({ type, tag }, index) =>
+    type === 'heading_open' && tag === `h${level}` ? index : [],
+  )
+  const start = starts.find((index) => tokens[index + 1]?.content === title)
+  if (start === undefined) return tokens
+  const end = starts.find((index) => index > start) ?? tokens.length
+  return [
+    ...tokens.slice(0, starts[0]),
+    ...moveToFront(tokens.slice(start, end), below, level + 1),
+    ...tokens.slice(starts[0], start),
+    ...tokens.slice(end),
+  ]
 }

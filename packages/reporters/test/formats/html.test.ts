@@ -74,7 +74,7 @@ describe.each(everyReport)('the HTML of %s', (_, report) => {
 describe('HTML', () => {
   it('marks waived, transient and folded findings as not counted', () => {
     const text = textOf(parse(html(mixed())))
-    expect(text.match(/Waived until |Gone on the re-check|Caused by \w+\//gu)).toHaveLength(3)
+    expect(text.match(/Waived until |Gone on the re-check|Cause: /gu)).toHaveLength(3)
     expect(text).toContain('Waived until 2026-03-01 00:00 UTC by w-1')
   })
 

@@ -1,5 +1,6 @@
 import type { Severity } from '@restate-preflight/core'
 import type { Verdict } from '@restate-preflight/engine'
+import { incidentPath } from '../paths.ts'
 
 /** A change of an incident, as it is stored and as `format: json` sends it. Fields are only added. */
 export interface Alert {
@@ -42,7 +43,7 @@ export interface Alert {
   readonly checkedAt: string
   /** The ID of the run that showed the change; null if no run did. */
   readonly run: string | null
-  /** The page of the cluster in the dashboard. */
+  /** The page of the incident in the dashboard. In alerts of earlier releases, the page of the cluster. */
   readonly link: string
 }
 
@@ -86,7 +87,13 @@ export type AlertContent = Pick<
 >
 
 /** What an incident is about. */
-export type AlertSubject = Pick<Alert, 'cluster' | 'profile' | 'link'>
+export interface AlertSubject extends Pick<Alert, 'cluster' | 'profile'> {
+  /** The address of the dashboard, without a slash at its end. */
+  readonly url: string
+}
+
+/** The address of the dashboard that an alert links to. */
+export const dashboardOf = ({ link }: Alert): string => link.replace(/\/(?:incidents|clusters)\/[^/]*$/u, '')
 
 /** The word for the change in chat, log and dashboard. */
 export const changeWordOf = ({ change, unrecovered }: Alert): string =>
@@ -115,7 +122,7 @@ export type Predecessor = Pick<Alert, 'incident' | 'revision' | 'since' | 'probl
 /** The next alert of an incident. */
 export const alertAfter = (
   last: Predecessor,
-  { cluster, profile, link }: AlertSubject,
+  { cluster, profile, url }: AlertSubject,
   state: Pick<Alert, 'status' | 'change' | 'severity' | 'problem'>,
   content: AlertContent,
 ): Alert => ({
@@ -130,5 +137,5 @@ export const alertAfter = (
   problem: state.problem ?? last.problem ?? last.answer ?? content.answer,
   since: last.since,
   durationSeconds: Math.max(Math.round((Date.parse(content.changedAt) - Date.parse(last.since)) / 1_000), 0),
-  link,
+  link: url + incidentPath(last.incident),
 })

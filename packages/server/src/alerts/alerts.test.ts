@@ -39,7 +39,7 @@ it('sends each change once, also across a restart, and only to the receivers tha
   {
     await using server = await started(history, setup)
     await eventually(() => expect(all.changes()).toEqual(['shop opened']))
-    expect(all.alerts()[0]?.link).toBe(`${server.url}/clusters/shop`)
+    expect(all.alerts()[0]?.link).toBe(`${server.url}/incidents/${all.alerts()[0]?.incident}`)
   }
   await using server = await started(history, setup)
   await eventually(() => expect(server.lines.join()).toContain('shop: failing'))

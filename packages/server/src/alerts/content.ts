@@ -2,10 +2,11 @@ import { leadsWithOutage, shortAnswerOf, waiverText } from '@restate-preflight/r
 import { type Action, counted, type Finding } from '@restate-preflight/core'
 import { actionText, isCounted, isHiddenByWaiver } from '@restate-preflight/core/host'
 import { outagesInReport, type Report } from '@restate-preflight/engine'
+import { withoutOutages } from '../open-problems.ts'
 import { namedHeadline } from '../summary.ts'
 import type { AlertContent, AlertWaiver } from './alert.ts'
 import { failingFindings, problemsIn } from './condition.ts'
-import { outageKeysIn, withoutOutages } from './share.ts'
+import { outageKeysIn } from './share.ts'
 
 const maxListed = 5
 /** Chats refuse long messages. */

@@ -16,7 +16,7 @@ const watched = {
   profile: 'default',
   failsSoon: () => true,
   profiles: ['default', 'audit'],
-  link: 'http://preflight/clusters/shop',
+  url: 'http://preflight',
 }
 const alert: Alert =
   afterRun(noIncidents, watched, await reportOf('shop', failing())).alerts[0]?.last ?? expect.unreachable()
@@ -234,8 +234,8 @@ it('formats messages for Slack, in which names stay text', () => {
       'Calls to their keys wait.',
       '\u2022 n3 (N3) does not answer',
       'Fix: Start [it] (x).',
-      'Runbook: http://preflight/checks/test/alive',
-      'critical \u00b7 profile default \u00b7 duration 5 min \u00b7 http://preflight/clusters/shop',
+      'Runbook: http://preflight/checks/test/alive?cluster=shop',
+      `critical \u00b7 profile default \u00b7 duration 5 min \u00b7 http://preflight/incidents/${alert.incident}`,
     ].join('\n'),
   })
 })

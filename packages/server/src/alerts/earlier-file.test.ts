@@ -39,7 +39,7 @@ it.each([
     profile: 'default',
     failsSoon: () => true,
     profiles: ['default'],
-    link: '',
+    url: '',
   }
   const report = await reportOf('shop', cluster)
   const { alerts } = afterRun(stateFromEarlier(received, watched, report), watched, report)

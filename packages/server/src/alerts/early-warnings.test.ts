@@ -60,7 +60,7 @@ const play = async (names: string) => {
     const { profile } = report.run
     const next = afterRun(
       state,
-      { cluster: 'shop', profile, profiles: ['default', 'audit'], failsSoon: () => false, link: '' },
+      { cluster: 'shop', profile, profiles: ['default', 'audit'], failsSoon: () => false, url: '' },
       report,
     )
     state = next.state

@@ -6,7 +6,7 @@
 
 import { compareSeverity, isCounted, isSkipped } from '@restate-preflight/core/host'
 import { isServiceOutage, outagesInReport, type Report } from '@restate-preflight/engine'
-import { withoutOutages } from './share.ts'
+import { withoutOutages } from '../open-problems.ts'
 
 /** The name of that schedule in the stored state. Alerts have the profile of the run instead. */
 export const earlyWarnings = '(early warnings)'

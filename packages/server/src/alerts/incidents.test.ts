@@ -12,7 +12,7 @@ const shop: Watched = {
   profile: 'default',
   failsSoon: () => true,
   profiles: ['default', 'audit'],
-  link: 'http://preflight/clusters/shop',
+  url: 'http://preflight',
 }
 
 /** Only n1 and n2 lead partitions. */

@@ -2,7 +2,14 @@ import { createHash } from 'node:crypto'
 import type { ErrorRecord, Finding, Severity } from '@restate-preflight/core'
 import { secondOf, worstSeverity } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
-import { type Alert, alertAfter, type AlertChange, type AlertContent, type AlertSubject } from './alert.ts'
+import {
+  type Alert,
+  alertAfter,
+  type AlertChange,
+  type AlertContent,
+  type AlertSubject,
+  dashboardOf,
+} from './alert.ts'
 import {
   changeBetween,
   compareImpact,
@@ -235,7 +242,8 @@ export const onlyProfiles = (state: AlertState, profiles: readonly string[], now
         fix: null,
       }
       const end = { status: 'resolved', change: 'unwatched', severity: last.severity } as const
-      return { last: alertAfter(last, last, end, contentWithoutRun(text, now, last.checkedAt)), peak }
+      const subject = { ...last, url: dashboardOf(last) }
+      return { last: alertAfter(last, subject, end, contentWithoutRun(text, now, last.checkedAt)), peak }
     }),
   }
 }
@@ -257,7 +265,8 @@ export const stableId = (...parts: readonly string[]): string =>
 const incidentOf = ({ incidents }: AlertState, profile: string): Incident | undefined =>
   incidents.find((incident) => scheduleOf(incident) === profile)
 
-const scheduleOf = ({ schedule, last }: Incident): string => schedule ?? last.profile
+/** The profile whose checks continue an incident. */
+export const scheduleOf = ({ schedule, last }: Incident): string => schedule ?? last.profile
 
 /** What other schedules report, and what the most frequent one is about to. */
 const conditionsOfOthers = (

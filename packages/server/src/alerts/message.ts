@@ -1,9 +1,9 @@
 import { waiverText } from '@restate-preflight/reporters'
 import type { Severity } from '@restate-preflight/core'
-import { type AlertFormat, elapsed, hourMs, instantOf } from '@restate-preflight/core/host'
+import { type AlertFormat, elapsedToSecond, hourMs, instantOf } from '@restate-preflight/core/host'
 import { printable } from '@restate-preflight/reporters/formats'
-import { checkPath } from '../paths.ts'
-import { type Alert, changeWordOf, titleOf } from './alert.ts'
+import { runbookPath } from '../paths.ts'
+import { type Alert, changeWordOf, dashboardOf, titleOf } from './alert.ts'
 
 /** The body of a message with one or more alerts, the oldest first. `now` is the time by the clock of the receiver. */
 export const alertBodyOf = (alerts: readonly Alert[], format: AlertFormat, now: number): string =>
@@ -38,7 +38,7 @@ const slackText = (alert: Alert): string => {
     ...details(alert).map((line) => `\u2022 ${line}`),
     ...(fix === null ? [] : [`Fix: ${fix}`]),
     ...runbookOf(alert),
-    `${severity} \u00b7 profile ${profile} \u00b7 duration ${elapsed(durationSeconds * 1_000)} \u00b7 ${link}`,
+    `${severity} \u00b7 profile ${profile} \u00b7 duration ${elapsedToSecond(durationSeconds * 1_000)} \u00b7 ${link}`,
   ]
   // https://docs.slack.dev/messaging/formatting-message-text#escaping
   const escaped = lines.join('\n').replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;')
@@ -54,10 +54,11 @@ const cutToSlackLength = (text: string): string => {
 }
 
 /** The page of the first finding's check, on the dashboard that the alert links to. */
-const runbookOf = ({ status, findings: [first], link }: Alert): readonly string[] =>
-  status === 'resolved' || first === undefined
-    ? []
-    : [`Runbook: ${link.replace(/\/clusters\/[^/]*$/u, '')}${checkPath(first.check)}`]
+const runbookOf = (alert: Alert): readonly string[] => {
+  const [first] = alert.findings
+  if (alert.status === 'resolved' || first === undefined) return []
+  return [`Runbook: ${dashboardOf(alert)}${runbookPath(alert.cluster, first)}`]
+}
 
 /** How things are now, as far as the title does not show it. */
 const stateOf = (alert: Alert): readonly string[] => [

@@ -28,12 +28,23 @@ const maxAlertsPerMessage = 20
 
 const maxInMemory = 1_000
 
+interface MemoryOutbox extends Outbox {
+  add(receiver: string, alert: Alert): void
+  /** The latest alerts, also those that were delivered. Their links must work without the history. */
+  latest(): readonly Alert[]
+}
+
 /** For alerts that cannot be stored, because the history is not available. */
-export const memoryOutbox = (): Outbox & { add(receiver: string, alert: Alert): void } => {
+export const memoryOutbox = (): MemoryOutbox => {
+  const added = new Map<string, Alert>()
   const queues = new Map<string, readonly Waiting[]>()
   const queueOf = (receiver: string) => queues.get(receiver) ?? []
   return {
+    latest: () => [...added.values()],
     add: (receiver, alert) => {
+      added.set(alert.id, alert)
+      const [oldest = ''] = added.keys()
+      if (added.size > maxInMemory) added.delete(oldest)
       const waiting = { alert, position: null, attempts: 0, failure: null }
       queues.set(receiver, [...queueOf(receiver), waiting].slice(-maxInMemory))
     },

@@ -8,7 +8,7 @@ import { stableId } from './incidents.ts'
 export const databaseAlert = (
   problem: string | null,
   last: Alert | null,
-  link: string,
+  url: string,
   now: string,
 ): Alert => {
   const text =
@@ -25,7 +25,7 @@ export const databaseAlert = (
         }
   return alertAfter(
     last ?? { incident: stableId(randomUUID()), revision: 0, since: now, severity: null },
-    { cluster: 'restate-preflight', profile: 'serve', link },
+    { cluster: 'restate-preflight', profile: 'serve', url },
     problem === null
       ? { status: 'resolved', change: 'resolved', severity: 'critical' }
       : { status: 'firing', change: 'opened', severity: 'critical' },

@@ -1,3 +1,4 @@
+import { instantOf } from '@restate-preflight/core/host'
 import {
   hasReadCalls,
   isServiceOutage,
@@ -59,4 +60,17 @@ export const isLull = (
     problems.every((key) => reported.problems.includes(key)) &&
     reported.problems.every((key) => problems.includes(key) || key.startsWith('services/'))
   )
+}
+
+/** When the reported outages were last seen, and until when their incident stays open. Null unless all of them have relapsed, and are gone for now. */
+export const findLull = (
+  { outages = [] }: AlertCondition,
+  recent: readonly RecentOutage[],
+): { readonly seenAt: string; readonly until: string } | null => {
+  const gone = recent.filter(
+    ({ key, hasEnded, hasRelapsed }) => outages.includes(key) && hasEnded && hasRelapsed,
+  )
+  if (gone.length === 0 || gone.length < outages.length) return null
+  const lastSeen = Math.max(...gone.map(({ seenAt }) => Date.parse(seenAt)))
+  return { seenAt: instantOf(lastSeen), until: instantOf(lastSeen + quietMs) }
 }

@@ -80,7 +80,7 @@ const reports = new Map<string, Report>()
 async function* played({ profiles, isFrequent, rounds }: Story) {
   const [first = 'default'] = profiles
   const failsSoon = ({ summary }: Finding) => faultsOf[first].some((fault) => summary.startsWith(fault))
-  const watched = { cluster: 'shop', link: '', profiles, failsSoon: isFrequent ? failsSoon : null }
+  const watched = { cluster: 'shop', url: '', profiles, failsSoon: isFrequent ? failsSoon : null }
   const again = { schedule: 0, restarts: false }
   let [state, present, minute] = [noIncidents, new Set<string>(), 0]
   for (const { toggled, runs } of rounds) {

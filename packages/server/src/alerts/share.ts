@@ -1,6 +1,7 @@
 import type { Finding } from '@restate-preflight/core'
-import { isCounted, worstSeverity } from '@restate-preflight/core/host'
+import { worstSeverity } from '@restate-preflight/core/host'
 import { outageKey, outagesInReport, type Report } from '@restate-preflight/engine'
+import { withoutOutages } from '../open-problems.ts'
 import { type AlertCondition, alertConditionOf, failingFindings, problemsIn } from './condition.ts'
 
 /** The part of a report that one schedule alerts about. Each problem belongs to the incident of one schedule. */
@@ -67,21 +68,6 @@ export const withHiddenProblems = (
     problems: [...new Set([...(condition?.problems ?? []), ...hidden])].toSorted(),
   }
 }
-
-/** A report whose headline is its first finding. */
-export const withoutOutages = (report: Report): Report => ({
-  ...report,
-  cluster: {
-    ...report.cluster,
-    outages: [],
-    impact: {
-      ...report.cluster.impact,
-      problem: null,
-      effect: report.findings.find(isCounted)?.impact ?? '',
-      stoppedPartitions: 0,
-    },
-  },
-})
 
 /** Everything that a condition reports. */
 export const keysOf = ({ problems, outages = [], isBlind }: AlertCondition): readonly string[] => [

@@ -6,7 +6,7 @@ import { afterRun, alertStateIn, noIncidents } from './incidents.ts'
 import { alertBodyOf } from './message.ts'
 
 const hour = 3_600
-const watched = { cluster: 'shop', profile: 'default', profiles: ['default'], failsSoon: null, link: '' }
+const watched = { cluster: 'shop', profile: 'default', profiles: ['default'], failsSoon: null, url: '' }
 
 /** A call every 10 s between two hours. The release is at hour 0. */
 const calls = (from: number, to: number, takes: number): readonly Call[] =>

@@ -1,5 +1,5 @@
 import UPlot from 'uplot'
-import { localTime } from './times.ts'
+import { utcTime } from '../utc-time.ts'
 
 /** The format of a label by the distance between two labels in seconds. */
 const timeLabels = [
@@ -67,6 +67,7 @@ const optionsOf = (
     height: element.clientHeight,
     // Otherwise, the last label of the time axis can be cut off.
     padding: [range === undefined ? 8 : 20, 18, 0, 0],
+    tzDate: (seconds) => UPlot.tzDate(new Date(seconds * 1_000), 'Etc/UTC'),
     legend: { show: false },
     cursor: { y: false, drag: { x: false, y: false } },
     scales: {
@@ -97,13 +98,13 @@ const optionsOf = (
       },
     ],
     hooks: {
-      draw: [(chart) => drawMarks(chart, marks, style)],
+      draw: [(chart) => drawMarks(chart, marks, style), (chart) => drawZone(chart, style)],
       // Shows the value at the pointer and its time, instead of the latest and the highest one.
       setCursor: [
         ({ cursor: { idx }, data: [times] }) => {
           if (value == null || note == null) return
           value.textContent = (idx == null ? element.dataset['latest'] : texts[idx]) ?? 'no data'
-          note.textContent = idx == null ? highest : localTime((times[idx] ?? 0) * 1_000)
+          note.textContent = idx == null ? highest : utcTime((times[idx] ?? 0) * 1_000)
         },
       ],
     },
@@ -121,6 +122,17 @@ const scaleOf = (unit: string | undefined, highest: number): readonly [divisor: 
   unit === 'milliseconds'
     ? (durationUnits.find(([size]) => highest >= 2 * size) ?? [1, ' ms'])
     : [1, unit === 'percent' ? '%' : '']
+
+/** Names the zone of the time axis, in the corner that the two axes leave free. */
+const drawZone = ({ ctx }: UPlot, style: CSSStyleDeclaration): void => {
+  ctx.save()
+  ctx.fillStyle = style.getPropertyValue('--faint')
+  ctx.font = `${9 * devicePixelRatio}px ${style.fontFamily}`
+  ctx.textAlign = 'left'
+  ctx.textBaseline = 'bottom'
+  ctx.fillText('UTC', 0, ctx.canvas.height - 5 * devicePixelRatio)
+  ctx.restore()
+}
 
 /** The marks are the newest first. A label that would run into a newer one is left out. */
 const drawMarks = (chart: UPlot, marks: readonly Mark[], style: CSSStyleDeclaration): void => {

@@ -1,8 +1,12 @@
+/** The text of the filter. It outlasts its field, which is missing while no node answers. */
+let filter = ''
+
 /** Shows only the services whose names contain all words of the filter. Returns whether an idle service is among them. */
 export const applyFilter = (): boolean => {
   const input = document.querySelector<HTMLInputElement>('#filter')
   if (input === null) return false
-  const words = input.value.toLowerCase().match(/\S+/gu) ?? []
+  if (input.value !== filter) input.value = filter
+  const words = filter.toLowerCase().match(/\S+/gu) ?? []
   const rows = [...document.querySelectorAll<HTMLElement>('#registered [data-name]')]
   for (const row of rows)
     row.hidden = !words.every((word) => row.dataset['name']?.toLowerCase().includes(word))
@@ -17,7 +21,8 @@ export const applyFilter = (): boolean => {
 
 /** Filters while the user types, and expands the idle services if some of them match. */
 export const watchFilter = (): void =>
-  document.addEventListener('input', () => {
+  document.addEventListener('input', ({ target }) => {
+    filter = (target as HTMLInputElement).value
     const hasIdle = applyFilter()
     document.querySelector('#idle')?.toggleAttribute('open', hasIdle)
   })

@@ -1,98 +1,92 @@
-import { Idiomorph } from 'idiomorph'
+import { utcTime } from '../utc-time.ts'
 import { drawCharts } from './charts.ts'
-import { applyFilter, watchFilter } from './filter.ts'
-import { localTime, showTimes } from './times.ts'
+import { addCopyButtons, watchCopyButtons } from './copy.ts'
+import { watchFilter } from './filter.ts'
+import { showTimes } from './times.ts'
 import { showTooltips } from './tooltip.ts'
+import { updatePage } from './update.ts'
 
-/** Several clusters may be checked at the same moment. */
-const pauseMs = 200
-const pollMs = 3_000
+const pollMs = 2_000
 /** A server that does not answer within this time is considered gone. */
 const patienceMs = 8_000
+/** A page with a long timeline can take this long. */
+const loadMs = 60_000
+/** After a restart of `serve`, the earlier results stay this long if it has no new ones. */
+const restartMs = 60_000
 
-/** Loads the page again and changes only what differs, so that focus, scroll position and open details are kept. */
-const refresh = async (): Promise<void> => {
-  const response = await fetch(location.href, { signal: AbortSignal.timeout(60_000) })
-  if (!response.ok && response.status !== 404) return
-  const next = new DOMParser().parseFromString(await response.text(), 'text/html')
-  const [main, nextMain] = [document.querySelector('main'), next.querySelector('main')]
-  if (main === null || nextMain === null) return
-  document.title = next.title
-  document.querySelector('link[rel=icon]')?.replaceWith(next.querySelector('link[rel=icon]') ?? '')
-  await Idiomorph.morph(main, nextMain, {
-    callbacks: {
-      // Set by the user.
-      beforeAttributeUpdated: (name) => name !== 'open',
-      beforeNodeMorphed: (node) => !(node instanceof HTMLInputElement),
-      // Drawn by this script.
-      beforeNodeRemoved: (node) => node.parentElement?.className !== 'chart',
-    },
-  })
-  applyFilter()
-  drawCharts()
-  showTimes()
-}
+/** The revision that the page shows; null if it has to be loaded again. */
+let shown: string | null = null
+let isLoading = false
+let answeredAt = Date.now()
+/** Since when the server has a page without results, while this one has some. */
+let uncheckedSince: number | null = null
 
-let refreshes = Promise.resolve()
-let isPlanned = false
-
-/** At most one refresh runs, and one waits. */
-const refreshSoon = (): void => {
-  if (isPlanned) return
-  isPlanned = true
-  refreshes = refreshes.then(async () => {
-    await new Promise((resolve) => setTimeout(resolve, pauseMs))
-    isPlanned = false
-    await refresh().catch(() => {})
-  })
-}
-
-const listen = (): void => {
-  const events = new EventSource('/api/events')
-  // Something may have changed while there was no connection.
-  events.addEventListener('open', refreshSoon)
-  // The browser gives up after an error status, for example from a proxy.
-  events.addEventListener('error', () => {
-    if (events.readyState === EventSource.CLOSED) setTimeout(listen, pollMs)
-  })
-  events.addEventListener('cluster', ({ data }: MessageEvent<string>) => {
-    const { name } = JSON.parse(data) as { readonly name: string }
-    const shown = /^\/clusters\/([^/]+)/u.exec(location.pathname)?.[1]
-    if (shown === undefined || decodeURIComponent(shown) === name) refreshSoon()
-  })
-}
-
-/** An event stream stays open if the server hangs or the network drops packets. So the page asks, and also learns of new notices. */
-const poll = async (last: { readonly notices: string | null; readonly at: number }): Promise<void> => {
-  const notices = await fetch('/api/notices', { signal: AbortSignal.timeout(patienceMs) })
+/** Asks the server whether the page has changed. Each request ends at once, so any number of tabs can share the connections of a browser. */
+const poll = async (): Promise<void> => {
+  const query = new URLSearchParams({ cluster: document.querySelector('main')?.dataset['cluster'] ?? '' })
+  const revision = await get(`/revision?${query.toString()}`, patienceMs)
     .then((response) => (response.ok ? response.text() : null))
     .catch(() => null)
-  showConnection(notices === null ? last.at : null)
-  if (notices !== null && notices !== last.notices) refreshSoon()
-  setTimeout(() => void poll({ notices, at: notices === null ? last.at : Date.now() }), pollMs)
+  if (revision === null) return showConnection(`The server has not answered since ${utcTime(answeredAt)}.`)
+  answeredAt = Date.now()
+  if (revision !== shown && !isLoading) void refresh(revision)
 }
+
+const refresh = async (revision: string): Promise<void> => {
+  isLoading = true
+  const next = await load().catch(() => null)
+  isLoading = false
+  if (next === null) return showConnection('The server could not load this page again.')
+  const losesResults = isUnchecked(next) && !isUnchecked(document)
+  uncheckedSince = losesResults ? (uncheckedSince ?? Date.now()) : null
+  if (uncheckedSince !== null && Date.now() - uncheckedSince < restartMs)
+    return showConnection('The server has restarted, and its first check has not ended yet.')
+  updatePage(next)
+  showConnection(null)
+  shown = revision
+}
+
+/** Null after an error, for example of a proxy or the history. A page can disappear, such as that of a removed service. */
+const load = async (): Promise<Document | null> => {
+  const response = await get(location.href, loadMs)
+  if (!response.ok && response.status !== 404) return null
+  return new DOMParser().parseFromString(await response.text(), 'text/html')
+}
+
+/** With its cache, a browser would make the tabs that ask for the same address wait for each other. */
+const get = (url: string, timeoutMs: number): Promise<Response> =>
+  fetch(url, { cache: 'no-store', signal: AbortSignal.timeout(timeoutMs) })
+
+const isUnchecked = (page: Document): boolean => page.querySelector('main[data-unchecked]') !== null
 
 const stalePrefix = 'Outdated: '
 
-const showConnection = (lostAt: number | null): void => {
+/** Shows why the page is outdated, or with null, that it is live. */
+const showConnection = (problem: string | null): void => {
   const connection = document.querySelector('#connection')
-  const text =
-    lostAt === null
-      ? 'live'
-      : `The server has not answered since ${localTime(lostAt)}. This page is outdated.`
+  const text = problem === null ? 'live' : `${problem} This page is outdated.`
+  if (problem !== null) shown = null
   if (connection === null || connection.textContent === text) return
   connection.textContent = text
-  connection.classList.toggle('live', lostAt === null)
-  document.body.classList.toggle('stale', lostAt !== null)
-  if (lostAt === null) return
+  connection.classList.toggle('live', problem === null)
+  document.body.classList.toggle('stale', problem !== null)
+  if (problem === null) return
   document.title = stalePrefix + document.title.replace(stalePrefix, '')
   document.querySelector('link[rel=icon]')?.setAttribute('href', 'data:,')
 }
 
+const keepPolling = async (): Promise<void> => {
+  await poll()
+  setTimeout(() => void keepPolling(), pollMs)
+}
+
+addCopyButtons(document)
 drawCharts()
 showTimes()
 showTooltips()
+watchCopyButtons()
 watchFilter()
-setInterval(showTimes, 1_000)
-listen()
-void poll({ notices: null, at: Date.now() })
+setInterval(() => showTimes(), 1_000)
+// Browsers slow down the timers of hidden tabs.
+document.addEventListener('visibilitychange', () => void (document.hidden || poll()))
+void keepPolling()

@@ -1,24 +1,18 @@
-const format = new Intl.DateTimeFormat('en-US', {
-  month: 'short',
-  day: 'numeric',
-  hour: '2-digit',
-  minute: '2-digit',
-  second: '2-digit',
-  hourCycle: 'h23',
-})
-
-/** A time in the time zone of the browser. */
-export const localTime = (at: string | number): string => format.format(new Date(at))
-
-/** Shows each `time` element as local time or as a distance from now. Its tooltip has the time in UTC, as logs have it. */
-export const showTimes = (): void => {
-  for (const time of document.querySelectorAll('time')) {
-    const text = textOf(time)
+/** Shows ages and waits as a distance from now. The tooltip of each `time` element has the time in the zone of the browser. */
+export const showTimes = (root: ParentNode = document): void => {
+  for (const time of root.querySelectorAll('time')) {
+    const text = distanceOf(time) ?? time.textContent
     // Replacing an equal text would end a selection.
     if (time.textContent !== text) time.textContent = text
-    time.title = time.dateTime
+    time.title = localFormat.format(new Date(time.dateTime))
   }
 }
+
+const localFormat = new Intl.DateTimeFormat('en-US', {
+  dateStyle: 'medium',
+  timeStyle: 'long',
+  hourCycle: 'h23',
+})
 
 const units = [
   [86_400, 'd'],
@@ -26,10 +20,10 @@ const units = [
   [60, 'min'],
 ] as const
 
-const textOf = ({ classList, dateTime }: HTMLTimeElement): string => {
+const distanceOf = ({ classList, dateTime }: HTMLTimeElement): string | null => {
   const ageMs = Date.now() - Date.parse(dateTime)
   if (classList.contains('wait')) return ageMs < 0 ? `in ${lengthOf(-ageMs)}` : 'due now'
-  return classList.contains('age') ? `${lengthOf(ageMs)} ago` : localTime(dateTime)
+  return classList.contains('age') ? `${lengthOf(ageMs)} ago` : null
 }
 
 const lengthOf = (ms: number): string => {

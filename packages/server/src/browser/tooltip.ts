@@ -1,4 +1,4 @@
-import { localTime } from './times.ts'
+import { utcTime } from '../utc-time.ts'
 
 /** Shows the state and the time of the part of a timeline under the pointer. */
 export const showTooltips = (): void => {
@@ -9,7 +9,7 @@ export const showTooltips = (): void => {
     const { text, since = '', until = '' } = target instanceof SVGRectElement ? target.dataset : {}
     tooltip.hidden = text === undefined
     if (text === undefined) return
-    tooltip.textContent = `${text}\n${localTime(since)}${until === since ? '' : ` \u2013 ${localTime(until)}`}`
+    tooltip.textContent = `${text}\n${utcTime(since)}${until === since ? '' : ` \u2013 ${utcTime(until)}`}`
     const left = Math.min(clientX + 12, document.documentElement.clientWidth - tooltip.offsetWidth)
     tooltip.style.translate = `${Math.max(left, 0)}px ${clientY + 16}px`
   })

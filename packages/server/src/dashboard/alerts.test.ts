@@ -4,7 +4,8 @@ import { alertsSection } from './alerts.ts'
 
 const opened: Partial<Alert> = {
   cluster: 'shop',
-  run: null,
+  id: 'abc-1',
+  incident: 'abc',
   change: 'opened',
   severity: 'critical',
   status: 'firing',

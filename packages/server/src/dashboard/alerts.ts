@@ -1,8 +1,8 @@
-import { elapsed } from '@restate-preflight/core/host'
+import { elapsedToSecond } from '@restate-preflight/core/host'
 import { breakable, html, type Markup, printable, section } from '@restate-preflight/reporters/page'
 import { type Alert, changeWordOf, titleOf } from '../alerts/alert.ts'
-import type { DashboardPage, StatusTone } from './document.ts'
-import { runPath } from '../paths.ts'
+import { type DashboardPage, type NamedCluster, type StatusTone, wayBack } from './document.ts'
+import { incidentPath } from '../paths.ts'
 import { timeElement } from './time.ts'
 
 /** A part of the list of alerts, the newest first. */
@@ -13,12 +13,17 @@ export interface AlertList {
 }
 
 /** All alerts, or those of a cluster. */
-export const alertsPage = (list: AlertList, cluster: string | undefined): DashboardPage => {
-  const title = cluster === undefined ? 'Alerts' : `Alerts of ${printable(cluster)}`
+export const alertsPage = (
+  list: AlertList,
+  cluster: string | undefined,
+  watched?: NamedCluster,
+): DashboardPage => {
+  const title = cluster === undefined ? 'Alerts' : `Alerts of ${printable(watched?.title ?? cluster)}`
   return {
     title,
     tone: 'notice',
-    main: html`<nav aria-label="Clusters"><a href="/">All clusters</a></nav>
+    cluster: watched?.name,
+    main: html`${wayBack(watched)}
       <h1>${title}</h1>
       ${list.alerts.length === 0 ? html`<p>None.</p>` : listOf(list, cluster)}`,
   }
@@ -37,7 +42,7 @@ const listOf = ({ alerts, next }: AlertList, cluster: string | undefined): Marku
 }
 
 const rowOf = (alert: Alert): Markup => {
-  const { cluster, run, severity, status, revision, durationSeconds, changedAt } = alert
+  const { id, incident, severity, status, revision, durationSeconds, changedAt } = alert
   const { findings } = printable(alert)
   const answer = printable(titleOf(alert))
   const causes = findings
@@ -47,17 +52,20 @@ const rowOf = (alert: Alert): Markup => {
   const notes = [
     ...(status === 'firing' ? [...causes, severity] : []),
     ...(status === 'resolved' && alert.unrecovered !== undefined ? [printable(alert.answer)] : []),
-    ...(revision > 1 ? [`after ${elapsed(durationSeconds * 1_000)}`] : []),
+    ...(revision > 1 ? [`after ${elapsedToSecond(durationSeconds * 1_000)}`] : []),
   ]
-  return html`<li>
+  return html`<li id="alert-${id}">
     <span class="faint">${timeElement(changedAt)}</span>
-    <span class="chip ${toneOf(alert)}">${changeWordOf(alert)}</span>
+    ${changeChip(alert)}
     <span>
-      ${run === null ? answer : html`<a href="${runPath(cluster, run)}">${breakable(answer)}</a>`}
+      <a href="${incidentPath(incident)}">${breakable(answer)}</a>
       <span class="faint">${notes.map((note) => ` \u00b7 ${note}`)}</span>
     </span>
   </li>`
 }
+
+export const changeChip = (alert: Alert): Markup =>
+  html`<span class="chip ${toneOf(alert)}">${changeWordOf(alert)}</span>`
 
 const toneOf = ({ change, status, severity, unrecovered }: Alert): StatusTone => {
   if (change === 'resolved' && unrecovered === undefined) return 'good'

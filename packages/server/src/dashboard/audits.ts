@@ -17,6 +17,7 @@ import {
   verdictTones,
 } from '@restate-preflight/reporters/page'
 import type { Audit, AuditPast } from '../audits.ts'
+import { withoutEnded } from '../open-problems.ts'
 import { runPath } from '../paths.ts'
 import { ageMarkup, timeElement, waitMarkup } from './time.ts'
 
@@ -25,21 +26,26 @@ export interface ShownAudit extends Audit {
   readonly past: AuditPast | null
 }
 
-/** For each audit: the last result, what has changed, the earlier reports, and the next time. */
-export const auditsSection = (cluster: string, audits: readonly ShownAudit[]): Markup | null =>
+/** For each audit: the last result, what has changed, the earlier reports, and the next time. `latest` is the last regular check. */
+export const auditsSection = (
+  cluster: string,
+  audits: readonly ShownAudit[],
+  latest: Report | null,
+): Markup | null =>
   audits.length === 0
     ? null
     : section(
         'audits',
         'Audits',
-        audits.map((audit) => auditArticle(cluster, audit)),
+        audits.map((audit) => auditArticle(cluster, audit, latest)),
       )
 
 const auditArticle = (
   cluster: string,
   { profile, intervalMs, cron, report, dueAt, past }: ShownAudit,
+  latest: Report | null,
 ): Markup =>
-  html`<article class="audit">
+  html`<article id="audit-${encodeURIComponent(profile)}" class="audit">
     <header class="parts">
       <h3>${profile}</h3>
       <p class="faint">
@@ -48,7 +54,7 @@ const auditArticle = (
     </header>
     <dl class="facts">
       <dt>Last result</dt>
-      <dd>${report === null ? 'It has not run yet.' : resultOf(cluster, report)}</dd>
+      <dd>${report === null ? 'It has not run yet.' : resultOf(cluster, report, latest)}</dd>
       ${
         report === null
           ? null
@@ -74,13 +80,14 @@ const auditArticle = (
     </dl>
   </article>`
 
-const resultOf = (cluster: string, report: Report): Markup =>
+const resultOf = (cluster: string, report: Report, latest: Report | null): Markup =>
   html`<p class="parts">
     ${decisionChip(report.verdict, markOf(report))}
     <a href="${runPath(cluster, report.run.id)}">${prose(printable(shortAnswerOf(report)))}</a>
     <span class="faint"
       >${counted(report.findings.filter(isCounted).length, 'finding')}, ${ageMarkup(report.run.endedAt)}</span
     >
+    ${report.gate.passed || latest === null || withoutEnded(report, latest) !== null ? null : html`<strong class="good">A later check shows that this has ended.</strong>`}
   </p>`
 
 const decisionChip = (

@@ -1,6 +1,6 @@
 import { counted } from '@restate-preflight/core'
 import type { Report, StatusReport } from '@restate-preflight/engine'
-import { actionText, firstSteps } from '@restate-preflight/core/host'
+import { firstSteps } from '@restate-preflight/core/host'
 import type { Headline } from '@restate-preflight/reporters'
 import {
   findingCards,
@@ -12,7 +12,6 @@ import {
   type Markup,
   nodeTable,
   printable,
-  prose,
   registeredSection,
   section,
   serviceTable,
@@ -20,17 +19,20 @@ import {
   markStore,
   subsystemsOf,
   sizeOf,
+  stepList,
   summarize,
   type Summary,
 } from '@restate-preflight/reporters/page'
+import type { Alert } from '../alerts/alert.ts'
 import type { LiveCluster } from '../live.ts'
 import type { ClusterSummary } from '../summary.ts'
 import type { DashboardTimeline } from '../timeline.ts'
 import { type AlertList, alertsSection } from './alerts.ts'
 import { auditsSection, type ShownAudit } from './audits.ts'
 import type { DashboardPage } from './document.ts'
+import { listOpenIncidents } from './incident-links.ts'
 import { checkedAt, clusterMarkOf } from './overview.ts'
-import { checkPath, clusterPath, servicePath, storePath } from '../paths.ts'
+import { clusterPath, incidentPath, runbookPath, servicePath, storePath } from '../paths.ts'
 import { restateUiOf } from './restate-ui.ts'
 import { timelineSection } from './timeline.ts'
 import { trendsSection } from './trends.ts'
@@ -42,6 +44,8 @@ interface ClusterPage {
   readonly timeline: DashboardTimeline | null
   /** Null if the history cannot be read. */
   readonly alerts: AlertList | null
+  /** Enough alerts to link the events to their incidents, the newest first. */
+  readonly earlierAlerts?: readonly Alert[]
   readonly audits?: readonly ShownAudit[]
   /** The time that the timeline shows, for example `24h`. */
   readonly last: string
@@ -53,6 +57,7 @@ export const clusterPage = ({
   summary,
   timeline,
   alerts,
+  earlierAlerts = [],
   audits = [],
   last,
 }: ClusterPage): DashboardPage => {
@@ -69,10 +74,14 @@ export const clusterPage = ({
     report === null
       ? []
       : [
-          fresh && html`<strong class="${fresh.result.tone}">${fresh.result.decision}</strong>`,
+          fresh &&
+            html`<strong class="${mark.tone === 'bad' ? 'bad' : fresh.result.tone}"
+              >${fresh.result.decision}</strong
+            >`,
           sizeOf(report.cluster) || null,
           report.findings.length === 0 && report.verdict === 'ok' ? 'no findings' : null,
           checkedAt(summary),
+          ...incidentLinks(listOpenIncidents(earlierAlerts)),
           html`<a href="${clusterPath(name)}/report">latest report</a>`,
           uiLink(report),
           ...summary.others
@@ -82,6 +91,8 @@ export const clusterPage = ({
   return {
     title: headline.answer,
     tone: mark.tone,
+    cluster: name,
+    isUnchecked: report === null,
     main: html`<nav class="parts" aria-label="Clusters and sections">
         <a href="/">All clusters</a>
         ${report?.scope?.nodes.status === 'not-examined' ? null : html`<a href="${storePath(name)}">Metadata store</a>`}
@@ -90,17 +101,23 @@ export const clusterPage = ({
         ${timeline && html`<a href="#timeline">Timeline</a>`}
       </nav>
       ${hero(mark, headline, facts)} ${fresh && gradeTiles(fresh)}
-      ${report && shown && findingsSection(report, shown, summary.changing)}
+      ${report && shown && findingsSection(report, shown, summary)}
       ${report && fresh && gapsSection(report, fresh)}
       <div class="${summary.outdated ? 'outdated' : ''}">
         ${current === null ? null : subsystemsSection(current)} ${services}
       </div>
-      ${auditsSection(name, audits)}
-      ${timeline === null ? null : timelineSection(timeline, summary, report, last)}
+      ${auditsSection(name, audits, cluster.report)}
+      ${timeline === null ? null : timelineSection(timeline, summary, report, last, earlierAlerts)}
       ${alerts === null ? null : alertsSection(alerts, name)}
       ${timeline === null ? null : trendsSection(timeline.trends)}`,
   }
 }
+
+const incidentLinks = (open: readonly Alert[]): readonly Markup[] =>
+  open.map(({ incident, severity }) => {
+    const text = open.length === 1 ? 'open incident' : `open incident (${severity})`
+    return html`<a href="${incidentPath(incident)}">${text}</a>`
+  })
 
 const uiLink = (report: Report): Markup | null => {
   const ui = restateUiOf(report)
@@ -167,7 +184,11 @@ const servicesSection = (cluster: string, report: Report): Markup | null => {
 
 const maxFindings = 20
 
-const findingsSection = (report: Report, shown: Summary, isChanging: boolean): Markup | null => {
+const findingsSection = (
+  report: Report,
+  shown: Summary,
+  { name, changing: isChanging }: ClusterSummary,
+): Markup | null => {
   const { open, waived } = shown.findings
   const steps = open.length + waived.length === 0 ? stepsOf(report) : null
   if (report.findings.length === 0 && steps === null && !isChanging) return null
@@ -176,14 +197,15 @@ const findingsSection = (report: Report, shown: Summary, isChanging: boolean): M
     steps === null ? 'Findings' : 'Next steps',
     isChanging ? html`<p>Results of the last check. The next one has not finished yet.</p>` : null,
     steps,
-    findingCards(report, shown, maxFindings, checkPath),
+    findingCards(
+      report,
+      shown,
+      { runbookOf: (one) => runbookPath(name, one), isCollapsed: true },
+      maxFindings,
+    ),
   )
 }
 
 /** What to do next if no finding says it, for example to provision the cluster. */
 const stepsOf = ({ cluster: { lifecycle } }: Report): Markup | null =>
-  lifecycle.nextSteps.length === 0
-    ? null
-    : html`<ol>
-        ${firstSteps(lifecycle.nextSteps, 5).map((step) => html`<li>${prose(actionText(step))}</li>`)}
-      </ol>`
+  lifecycle.nextSteps.length === 0 ? null : stepList(firstSteps(lifecycle.nextSteps, 5))

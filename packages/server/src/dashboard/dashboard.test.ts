@@ -97,6 +97,21 @@ it.each([
   expect(page).toContain('Results of the last check. The next one has not finished yet.')
 })
 
+it('does not say "no problems" while a check has seen a node stop', async () => {
+  const [report, status] = [
+    await reportOf('shop'),
+    await reportOf('shop', clusterBuilder({ partitions: 2 }).down('N3')),
+  ]
+  const titleWith = (last: typeof report) => {
+    const summary = summaryOf({ name: 'shop', status, report: last, others: [] }, 60_000, Date.now())
+    return overviewParts([{ summary, past: null }], null).title
+  }
+  expect(titleWith(report)).toBe('shop: n3 (N3) is now unreachable (check not finished)')
+  expect(titleWith({ ...report, cluster: status.cluster })).toBe(
+    '1 cluster, 1 with a node that is unreachable',
+  )
+})
+
 it('escapes names', async () => {
   const { cluster, summary } = await clusterOf('<script>"')
   for (const page of [
@@ -188,7 +203,7 @@ it('draws failed checks over a cluster that serves, but not over its nodes', asy
   const drawn = [...page.matchAll(/<rect\s+class="([\w-]+)"\s+x="([\d.]+)"/gu)].map(
     ([, tone, x]) => `${tone} ${x}`,
   )
-  expect(drawn).toEqual(['good 0.0', 'bad 100.0', 'good 0.0', 'good 750.0', 'bad 500.0'])
+  expect(drawn).toEqual(['good 0.0', 'warning 100.0', 'good 0.0', 'good 750.0', 'bad 500.0'])
   expect(page).toContain('Cluster: serving since 12:00 UTC; checks failed at 12:06 UTC')
 })
 
@@ -255,4 +270,18 @@ it.each([
   const report = { ...cluster.report, run: { ...cluster.report.run, adminUrl } }
   const page = clusterPage({ ...rest, cluster: { ...cluster, report } })
   expect(/href="([^"]*)">Restate UI/u.exec(page)?.[1]).toBe(expected)
+})
+
+it.each([
+  ['passes the same check later', 1, {}, false],
+  ['passed it before', -1, {}, true],
+  ['does not have the check', 1, { plan: { planned: [], left: [] } }, true],
+])('decides whether an audit needs attention if the regular run %s', async (_, minutes, input, expected) => {
+  const broken = await reportOf('shop', failing(), undefined, { profile: 'audit' })
+  const regular = await reportOf('shop', clusterBuilder(), undefined, input)
+  const audit = { ...broken, cluster: { ...broken.cluster, nodes: regular.cluster.nodes } }
+  const endedAt = new Date(Date.parse(audit.run.endedAt) + minutes * 60_000).toISOString()
+  const report = { ...regular, run: { ...regular.run, endedAt } }
+  const { others } = summaryOf({ name: 'shop', status: report, report, others: [audit] }, Infinity, 0)
+  expect(others[0]?.needsAttention).toBe(expected)
 })

@@ -1,4 +1,6 @@
 import { html, type Markup, printable } from '@restate-preflight/reporters/page'
+import { clusterPath } from '../paths.ts'
+import type { ClusterSummary } from '../summary.ts'
 
 export type StatusTone = 'good' | 'notice' | 'warning' | 'bad'
 
@@ -14,18 +16,40 @@ export interface DashboardPage {
   readonly title: string
   readonly tone: StatusTone
   readonly main: Markup
+  /** The cluster whose checks change the page. Default: all clusters. */
+  readonly cluster?: string | undefined
+  /** Set if the page has no results yet. After a restart of `serve`, open pages keep their content until then. */
+  readonly isUnchecked?: boolean
 }
 
-/** A page for what cannot be shown. */
-export const missingPage = (title: string): DashboardPage => ({
+export type NamedCluster = Pick<ClusterSummary, 'name' | 'title'>
+
+/** The way back from a page: to all clusters, and to its own. */
+export const wayBack = (cluster: NamedCluster | undefined): Markup =>
+  html`<nav aria-label="Clusters">
+    <a href="/">All clusters</a>
+    ${cluster === undefined ? null : html`/ <a href="${clusterPath(cluster.name)}">${printable(cluster.title)}</a>`}
+  </nav>`
+
+/** A page for what cannot be shown. `reason` is a sentence. */
+export const missingPage = (title: string, reason: string, cluster?: NamedCluster): DashboardPage => ({
   title,
   tone: 'notice',
-  main: html`<h1>${title}</h1>
-    <p><a href="/">All clusters</a></p>`,
+  cluster: cluster?.name,
+  main: html`${wayBack(cluster)}
+    <h1>${title}</h1>
+    <p>${reason}</p>
+    <p class="pages">
+      <a href="${cluster === undefined ? '/' : clusterPath(cluster.name)}">Show the current state</a>
+      <a href="/alerts">Show the latest alerts</a>
+    </p>`,
 })
 
 /** A page with the problems of `serve` itself. Its script replaces the title, the icon and `main` when a cluster changes. */
-export const documentOf = ({ title, tone, main }: DashboardPage, notices: readonly string[] = []): string =>
+export const documentOf = (
+  { title, tone, main, cluster, isUnchecked = false }: DashboardPage,
+  notices: readonly string[] = [],
+): string =>
   html`<!doctype html>
     <html lang="en">
       <head>
@@ -45,8 +69,16 @@ export const documentOf = ({ title, tone, main }: DashboardPage, notices: readon
           <a href="/">restate-preflight</a>
           <span id="connection" role="status"></span>
         </header>
-        <main id="main" tabindex="-1">
-          ${printable(notices).map((notice) => html`<p class="problem">${notice}</p>`)} ${main}
+        <main
+          id="main"
+          tabindex="-1"
+          data-cluster="${cluster ?? ''}"
+          ${isUnchecked ? 'data-unchecked' : null}
+        >
+          <div id="notices">
+            ${printable(notices).map((notice) => html`<p class="problem">${notice}</p>`)}
+          </div>
+          ${main}
         </main>
       </body>
     </html>`.markup

@@ -1,5 +1,6 @@
 import type { ClusterState, NodeState } from '@restate-preflight/core'
-import { html, type Markup, nodeMark, stateMarks } from '@restate-preflight/reporters/page'
+import { breakable, html, type Markup, nodeMark, stateMarks } from '@restate-preflight/reporters/page'
+import type { Availability } from '../availability.ts'
 import type { Past, PastOutage, StatePeriod } from '../timeline.ts'
 
 /** The width of a bar in the units of its drawing. */
@@ -19,12 +20,21 @@ export interface LaneSegment {
 export const endOf = ({ until, pauses }: Past): string =>
   [until, pauses.at(-1)?.until ?? until].toSorted()[1] ?? until
 
-/** The states of the cluster, or of a node, over time as a bar. */
-export const lane = (label: string, node: string | null, past: Past): Markup => {
+/** The states of the cluster, or of a node, over time as a bar. `withServices` adds the outages of services, if they have no bars of their own. */
+export const lane = (
+  label: string,
+  node: string | null,
+  past: Past,
+  { withServices = false } = {},
+): Markup => {
   const own = past.states.filter((period) => period.node === node).map(segmentOf)
+  // Red is left to the times that lower the availability.
   const failed =
-    node === null ? past.failures.map((failure) => ({ ...failure, tone: 'bad', text: 'checks failed' })) : []
-  const outages = node === null ? past.outages.map(outageSegment) : []
+    node === null
+      ? past.failures.map((failure) => ({ ...failure, tone: 'warning', text: 'checks failed' }))
+      : []
+  const outages =
+    node === null ? past.outages.filter((one) => withServices || !one.isOfServices).map(outageSegment) : []
   // Drawn later, problems are not covered by the states around them. The history continues a state through a time without data.
   const ordered = [
     ...own.filter(({ tone }) => tone === 'good'),
@@ -37,6 +47,12 @@ export const lane = (label: string, node: string | null, past: Past): Markup => 
   const failure = (outages.length > 0 ? outages : failed).slice(-1).map((one) => `; ${segmentText(one)}`)
   return bar(`${label}: ${words.join(', then ') || 'unknown'}${failure.join('')}`, ordered, past)
 }
+
+/** The name in front of a bar, with its own availability if that differs between the bars. */
+export const laneLabel = (label: string, own?: Availability): Markup =>
+  html`<span title="${label}"
+    >${breakable(label)}${own === undefined ? null : html` <small class="faint">${own.percent}% available</small>`}</span
+  >`
 
 export const outageSegment = ({ problem, since, until }: PastOutage): LaneSegment => ({
   tone: 'bad',

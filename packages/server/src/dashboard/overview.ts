@@ -38,10 +38,16 @@ export const overviewPage = (all: readonly OverviewRow[], alerts: AlertList | nu
   const [worst] = problems
   const waived = rows.filter(({ summary }) => summary.waived > 0).length
   const found = rows.filter(({ summary }) => summary.findings + summary.advisory > 0).length
+  const [absent, ...moreAbsent] = rows.flatMap(({ summary }) => findAbsentNode(summary) ?? [])
   const notes = [
     ...(found > 0 ? [`${found} with findings`] : []),
     ...(waived > 0 ? [`${waived} with waived findings`] : []),
   ]
+  // A node that has just stopped, or that only this machine cannot reach, has no finding.
+  if (notes.length === 0 && absent !== undefined)
+    notes.push(
+      `${moreAbsent.length + 1} with a node that is ${moreAbsent.length === 0 ? absent.state : 'not known to serve'}`,
+    )
   const unchecked = rows.filter(({ summary }) => summary.verdict === null).length
   const clusters = counted(rows.length, 'cluster')
   const title =
@@ -52,7 +58,9 @@ export const overviewPage = (all: readonly OverviewRow[], alerts: AlertList | nu
         : `${clusters}, ${notes.join(', ') || 'no problems'}`
   return {
     title,
-    tone: worst !== undefined ? 'bad' : found > 0 ? 'warning' : unchecked + waived > 0 ? 'notice' : 'good',
+    tone:
+      worst !== undefined ? 'bad' : found > 0 ? 'warning' : unchecked + notes.length > 0 ? 'notice' : 'good',
+    isUnchecked: unchecked > 0 && unchecked === rows.length,
     main: html`<h1>${breakable(title)}</h1>
       <ul class="clusters">
         ${rows.map(rowOf)}
@@ -62,18 +70,27 @@ export const overviewPage = (all: readonly OverviewRow[], alerts: AlertList | nu
 }
 
 /** `shop: n3 (N3) does not answer`; null if the cluster has no problem. */
-const problemOf = ({ title, answer, verdict, healthy, outages, others }: ClusterSummary): string | null => {
-  if ((verdict !== null && !healthy) || outages > 0) return `${title}: ${answer}`
+const problemOf = (summary: ClusterSummary): string | null => {
+  const { title, answer, verdict, healthy, changing, outages, others } = summary
+  const isLosingNode = changing && findAbsentNode(summary) !== undefined
+  if ((verdict !== null && !healthy) || outages > 0 || isLosingNode) return `${title}: ${answer}`
   const other = others.find(({ needsAttention }) => needsAttention)
   return other === undefined ? null : `${title} (${other.profile}): ${other.answer}`
 }
 
+const findAbsentNode = ({ nodes }: ClusterSummary): ClusterSummary['nodes'][number] | undefined =>
+  nodes.find(({ state }) => state !== 'serving')
+
+/** The check of such a cluster is only inconclusive, but its alert is critical. */
+export const noContactMark = { glyph: verdictGlyphs.failing, tone: 'bad' } as const
+
 /** How a summary is marked. */
 export const clusterMarkOf = (
-  { verdict, healthy, changing, outages, others }: ClusterSummary,
+  { verdict, healthy, changing, outdated, state, outages, others }: ClusterSummary,
   report?: Report | null,
 ): { readonly glyph: string; readonly tone: StatusTone } => {
   if (verdict === null || changing) return { glyph: '\u2026', tone: 'notice' }
+  if (state === 'no-contact' && !outdated) return noContactMark
   if (!healthy)
     return {
       glyph: verdictGlyphs[verdict === 'ok' ? 'inconclusive' : verdict],
@@ -102,7 +119,7 @@ const rowOf = ({ summary, report, past }: OverviewRow): Markup => {
     </div>
     ${nodesOf(summary)}
     <div>
-      ${past === null ? null : lane(name, null, past)}
+      ${past === null ? null : lane(name, null, past, { withServices: true })}
       <p class="ends faint">
         <span
           >${past === null ? null : `last ${elapsed(Date.parse(endOf(past)) - Date.parse(past.from))}`}</span

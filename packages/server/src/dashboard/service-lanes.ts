@@ -1,15 +1,8 @@
 import { compareText } from '@restate-preflight/core'
 import { isServiceOutage, outagesInReport, type Report } from '@restate-preflight/engine'
-import {
-  breakable,
-  callMarks,
-  glyph,
-  html,
-  type Markup,
-  registrationText,
-} from '@restate-preflight/reporters/page'
+import { callMarks, glyph, html, type Markup, registrationText } from '@restate-preflight/reporters/page'
 import type { DashboardTimeline } from '../timeline.ts'
-import { bar, outageSegment, type LaneSegment, segmentText, withoutData } from './lane.ts'
+import { bar, laneLabel, outageSegment, type LaneSegment, segmentText, withoutData } from './lane.ts'
 
 const maxLanes = 8
 
@@ -49,9 +42,10 @@ const laneOf = (service: string | null, timeline: DashboardTimeline, report: Rep
     ...registrations,
   ]
   const words = [outages.map(segmentText).at(-1) ?? 'no outage', ...registrations.slice(-1).map(segmentText)]
-  return html`<div>
-    <span title="${label}">${breakable(label)}</span>
-    ${bar(`${label}: ${words.join('; ')}`, segments, timeline)} ${stateOf(service, report)}
+  const own = timeline.availability?.services?.find((one) => one.service === service)
+  return html`<div id="lane-service-${encodeURIComponent(service?.toWellFormed() ?? '')}">
+    ${laneLabel(label, own)} ${bar(`${label}: ${words.join('; ')}`, segments, timeline)}
+    ${stateOf(service, report)}
   </div>`
 }
 

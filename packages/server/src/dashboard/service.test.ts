@@ -191,3 +191,30 @@ it.each([
   )
   expect(page?.includes('The history is not available.')).toBe(isEmpty)
 })
+
+it('names the outage that has just ended, although no call counts as failed', async () => {
+  const { history } = workplace()
+  const fine = await reportWith({ failed: 0 })
+  const outage = {
+    kind: 'handler',
+    problem: 'all calls to Cart/add fail',
+    service: 'Cart',
+    handler: 'add',
+  } as const
+  const at = (time: string, isDown: boolean): Report => ({
+    ...fine,
+    run: { ...fine.run, id: time, endedAt: `2026-01-05T${time}Z` },
+    scope: fine.scope && { ...fine.scope, services: { status: 'examined' } },
+    cluster: { ...fine.cluster, outages: isDown ? [{ ...outage, effect: '', nodes: [], since: null }] : [] },
+  })
+  for (const report of [at('12:00:00', true), at('12:02:55', false)]) await history.record({ report })
+  const summary = summaryOf(liveOf(fine), 60_000, Date.now())
+  const textOf = async (service: string) => {
+    const past = await servicePastOf(history, liveOf(fine), service, Date.now())
+    return servicePage({ report: fine, summary, service: 'Cart', past, periodMs: 900_000 })?.main.markup
+  }
+  expect(await textOf('Cart')).toContain(
+    'No outage now. The last outage ended on Jan 5, 12:02:55 UTC, after 2 min 55 s: all calls to Cart/add fail.',
+  )
+  expect(await textOf('Stock')).not.toContain('last outage')
+})

@@ -1,5 +1,5 @@
 import { counted } from '@restate-preflight/core'
-import { capitalized, elapsed } from '@restate-preflight/core/host'
+import { capitalized, elapsed, elapsedToSecond } from '@restate-preflight/core/host'
 import type {
   HandlerTraffic,
   RegistrationReport,
@@ -19,9 +19,13 @@ import {
   printable,
   section,
 } from '@restate-preflight/reporters/page'
+import type { Alert } from '../alerts/alert.ts'
 import { type ServicePast, windowTrends } from '../service-past.ts'
 import type { ClusterSummary } from '../summary.ts'
-import type { DashboardPage } from './document.ts'
+import type { PastOutage } from '../timeline.ts'
+import { utcTime } from '../utc-time.ts'
+import { type DashboardPage, wayBack } from './document.ts'
+import { findIncidentPath } from './incident-links.ts'
 import { checkedAt } from './overview.ts'
 import { clusterPath } from '../paths.ts'
 import { type RestateUi, restateUiOf } from './restate-ui.ts'
@@ -34,6 +38,8 @@ interface ServicePage {
   readonly service: string
   /** Null if the history cannot be read. */
   readonly past: ServicePast | null
+  /** The alerts of the cluster, the newest first. */
+  readonly alerts?: readonly Alert[]
   /** The time that the plots show. */
   readonly periodMs: number
 }
@@ -45,7 +51,7 @@ interface Release {
 }
 
 /** A service: its calls over time, its handlers, their errors, and its releases. Null if the cluster is known not to have it. */
-export const servicePage = (input: ServicePage): DashboardPage | null => {
+export const servicePage = ({ alerts = [], ...input }: ServicePage): DashboardPage | null => {
   const { report, summary, service, past, periodMs } = printable(input)
   const { traffic, count = 0, registrations = [] } = report?.cluster.services ?? {}
   const calls = traffic?.services.find((one) => one.service === service)
@@ -62,12 +68,14 @@ export const servicePage = (input: ServicePage): DashboardPage | null => {
   const isKnown = calls !== undefined && traffic !== undefined && !summary.outdated
   const mark = isKnown ? callMarks[calls.state] : callMarks.doubt
   const effect = isKnown
-    ? effectOf(calls, traffic)
+    ? effectOf(calls, traffic, past?.lastOutage)
     : `Its current calls are not known. ${summary.title}: ${summary.answer}.`
+  const incident = past?.lastOutage && findIncidentPath(alerts, { ...past.lastOutage, kind: 'outage' })
   const facts = [
     calls?.revision == null ? null : `revision ${calls.revision}`,
     calls?.address == null ? null : html`<code>${calls.address}</code>`,
     checkedAt(summary),
+    incident == null || calls?.problem != null ? null : html`<a href="${incident}">last incident</a>`,
     summary.findings === 0
       ? null
       : html`<a href="${clusterPath(summary.name)}#findings"
@@ -80,24 +88,34 @@ export const servicePage = (input: ServicePage): DashboardPage | null => {
   return {
     title: `${service} in ${summary.title}: ${mark.word}`,
     tone: mark.tone === 'faint' ? 'notice' : mark.tone,
-    main: html`<nav aria-label="Clusters">
-        <a href="/">All clusters</a> / <a href="${clusterPath(summary.name)}">${summary.title}</a>
-      </nav>
-      ${hero(mark, { answer: service, effect }, facts)}
-      ${plotsSection({ report, past, periodMs }, calls, releases)}
-      ${isKnown ? [handlersSection(handlers, traffic, ui), openSection(handlers), errorsSection(handlers, ui)] : null}
-      ${releasesSection(releases)}`,
+    cluster: input.summary.name,
+    isUnchecked: report === null,
+    main: html`${wayBack(summary)} ${hero(mark, { answer: service, effect }, facts)}
+    ${plotsSection({ report, past, periodMs }, calls, releases)}
+    ${isKnown ? [handlersSection(handlers, traffic, ui), openSection(handlers), errorsSection(handlers, ui)] : null}
+    ${releasesSection(releases)}`,
   }
 }
 
-const effectOf = (figures: ServiceTraffic, { windowSeconds }: TrafficReport): string => {
+const effectOf = (
+  figures: ServiceTraffic,
+  { windowSeconds }: TrafficReport,
+  outage: PastOutage | undefined,
+): string => {
   const window = `in the last ${elapsed(windowSeconds * 1_000)}`
   if (figures.problem !== null) return `${capitalized(figures.problem)}.`
+  const before = outage === undefined ? '' : ` ${describeOutage(outage)}`
   if (figures.state === 'idle')
-    return `Restate shows no call ${window}, so it is unknown whether this service works.`
+    return `Restate shows no call ${window}, so it is unknown whether this service works.${before}`
   const { calls, failed } = callCells(figures)
-  return `No outage. ${calls} ${figures.calls === 1 ? 'call' : 'calls'} ${window}, of which ${failed} failed.`
+  const counts = `${calls} ${figures.calls === 1 ? 'call' : 'calls'} ${window}, of which ${failed} failed`
+  return outage === undefined
+    ? `No outage. ${counts}.`
+    : `No outage now.${before} ${counts}, not counting those that succeeded after a retry.`
 }
+
+const describeOutage = ({ since, until, problem }: PastOutage): string =>
+  `The last outage ended on ${utcTime(until)}, after ${elapsedToSecond(Date.parse(until) - Date.parse(since))}: ${problem}.`
 
 /** The newest first. A report has only the latest revision of a service, so the history adds the earlier ones. */
 const releasesOf = (service: string, registrations: readonly RegistrationReport[]): readonly Release[] => {

@@ -20,9 +20,10 @@ import {
 } from '@restate-preflight/reporters/page'
 import type { StorePast } from '../store-past.ts'
 import type { ClusterSummary } from '../summary.ts'
-import type { DashboardPage, StatusTone } from './document.ts'
+import { type DashboardPage, type StatusTone, wayBack } from './document.ts'
+import { eventId } from './events.ts'
 import { checkedAt } from './overview.ts'
-import { checkPath, clusterPath } from '../paths.ts'
+import { runbookPath } from '../paths.ts'
 import { periodLinks, timeElement } from './time.ts'
 import { comparedTrends } from './trends.ts'
 
@@ -53,13 +54,13 @@ export const storePage = (input: StorePage): DashboardPage => {
   return {
     title: `${summary.title}: ${answer}`,
     tone,
-    main: html`<nav aria-label="Clusters">
-        <a href="/">All clusters</a> / <a href="${clusterPath(summary.name)}">${summary.title}</a>
-      </nav>
-      ${hero({ tone, glyph: glyphs[tone] }, { answer: capitalized(answer), effect }, facts)}
-      ${report && findingsSection(report)} ${membersSection(store?.members ?? [], isExternal)}
-      ${past && changesSection(past.changes)} ${store && keysSection(store, past)}
-      ${plotsSection(past, periodMs)}`,
+    cluster: input.summary.name,
+    isUnchecked: last === null,
+    main: html`${wayBack(summary)}
+    ${hero({ tone, glyph: glyphs[tone] }, { answer: capitalized(answer), effect }, facts)}
+    ${report && findingsSection(report, summary.name)} ${membersSection(store?.members ?? [], isExternal)}
+    ${past && changesSection(past.changes)} ${store && keysSection(store, past)}
+    ${plotsSection(past, periodMs)}`,
   }
 }
 
@@ -69,6 +70,8 @@ const verdictOn = (report: Report | null): readonly [StatusTone, string] => {
   const { store, metadata, outages = [] } = report?.cluster ?? {}
   const outage = outages.find(({ kind }) => kind === 'metadata' || kind === 'cluster')
   if (outage !== undefined) return ['bad', outage.problem]
+  if (report?.cluster.lifecycle.state === 'no-contact')
+    return ['bad', 'no node answers, so the state of the metadata store is not known']
   const [worst] = findStoreFindings(report ?? {})
   const { tone } = markStore({ tone: 'good', glyph: '✓' }, report ?? {})
   if (worst !== undefined && tone === 'bad') return [tone, worst.summary]
@@ -82,9 +85,9 @@ const verdictOn = (report: Report | null): readonly [StatusTone, string] => {
     : ['good', `the metadata store ${metadata == null ? 'answers' : 'works'}`]
 }
 
-const findingsSection = (report: Report): Markup | null => {
+const findingsSection = (report: Report, cluster: string): Markup | null => {
   const cards = findStoreFindings(report).map((finding) =>
-    findingCard(finding, report, checkPath(finding.check)),
+    findingCard(finding, report, { runbookOf: (one) => runbookPath(cluster, one), isCollapsed: true }),
   )
   return cards.length === 0 ? null : section('findings', 'Findings', cards)
 }
@@ -146,7 +149,7 @@ const keysSection = (
 const changesSection = (changes: HistoryReport): Markup => {
   const items = changes.events.toReversed().map(
     (event) =>
-      html`<li>
+      html`<li id="${eventId(event, changes.events)}">
         ${timeElement(event.since)}
         <span>${event.value} <span class="faint">${versionsText(event)}</span></span>
       </li>`,

@@ -1,8 +1,8 @@
 import { parsePeriod } from '@restate-preflight/config'
-import { html, type Markup, timeOf } from '@restate-preflight/reporters/page'
+import { html, type Markup } from '@restate-preflight/reporters/page'
+import { utcTime } from '../utc-time.ts'
 
-/** A time that the script shows in the time zone of the browser. */
-export const timeElement = (at: string): Markup => html`<time datetime="${at}">${timeOf(at)} UTC</time>`
+export const timeElement = (at: string): Markup => html`<time datetime="${at}">${utcTime(at)}</time>`
 
 /** A time of which the script shows the age, which changes without a new page. */
 export const ageMarkup = (at: string): Markup =>

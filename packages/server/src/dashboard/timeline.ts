@@ -1,22 +1,13 @@
 import { parsePeriod } from '@restate-preflight/config'
-import { elapsed } from '@restate-preflight/core/host'
+import { elapsed, elapsedToSecond } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
-import {
-  breakable,
-  eventText,
-  glyph,
-  html,
-  type Markup,
-  namesOf,
-  nodeMark,
-  prose,
-  section,
-} from '@restate-preflight/reporters/page'
+import { glyph, html, type Markup, namesOf, nodeMark, section } from '@restate-preflight/reporters/page'
+import type { Alert } from '../alerts/alert.ts'
 import type { Availability } from '../availability.ts'
 import type { ClusterSummary } from '../summary.ts'
 import type { DashboardTimeline } from '../timeline.ts'
-import { endOf, lane } from './lane.ts'
-import { runPath } from '../paths.ts'
+import { eventList } from './events.ts'
+import { endOf, lane, laneLabel } from './lane.ts'
 import { serviceLanes } from './service-lanes.ts'
 import { periodLinks, timeElement } from './time.ts'
 
@@ -28,28 +19,25 @@ export const timelineSection = (
   summary: ClusterSummary,
   report: Report | null,
   last: string,
+  alerts: readonly Alert[],
 ): Markup =>
   section(
     'timeline',
     'Timeline',
     html`<div class="ends">
       ${periodLinks(periods, parsePeriod(last), '#timeline')}
-      ${timeline.availability === null ? null : availabilityOf(timeline.availability.ofCluster ?? timeline.availability, 'Cluster')}
+      ${timeline.availability === null ? null : availabilityOf(timeline.availability)}
     </div>`,
-    (timeline.availability?.services ?? []).map((own) => availabilityOf(own, own.service)),
     lanesOf(timeline, summary, report),
-    eventsOf(timeline, summary.name, last),
+    eventsOf(timeline, summary.name, last, alerts),
   )
 
-const availabilityOf = (
-  { percent, checkedSeconds, unavailableSeconds }: Availability,
-  name: string,
-): Markup =>
+const availabilityOf = ({ percent, checkedSeconds, unavailableSeconds }: Availability): Markup =>
   html`<p class="availability">
-    ${breakable(name)}: <strong>${percent}% available</strong>
+    <strong>${percent}% available</strong>
     <span class="faint">
       in ${elapsed(checkedSeconds * 1_000)} of
-      checks${unavailableSeconds === 0 ? null : `, down for ${elapsed(unavailableSeconds * 1_000)}`}
+      checks${unavailableSeconds === 0 ? null : `, with outages for ${elapsedToSecond(unavailableSeconds * 1_000)}`}
     </span>
   </p>`
 
@@ -68,36 +56,25 @@ const lanesOf = (
     return html`<span class="chip ${nodeMark(node).tone}">${glyph(nodeMark(node).glyph)} ${node.state}</span>`
   }
   return html`<div class="lanes">
-    <div><span>Cluster</span> ${lane('Cluster', null, timeline)}</div>
-    ${named.map(({ id }) => html`<div><span>${name(id)}</span> ${lane(name(id), id, timeline)} ${stateOf(id)}</div>`)}
+    <div id="lane-cluster">
+      ${laneLabel('Cluster', timeline.availability?.ofCluster)} ${lane('Cluster', null, timeline)}
+    </div>
+    ${named.map(({ id }) => html`<div id="lane-node-${encodeURIComponent(id)}">${laneLabel(name(id))} ${lane(name(id), id, timeline)} ${stateOf(id)}</div>`)}
     ${serviceLanes(timeline, outdated ? null : report)}
     <p class="ends faint">${timeElement(timeline.from)} ${timeElement(endOf(timeline))}</p>
   </div>`
 }
 
-/** Each event links to the report of the run that showed it. */
 const eventsOf = (
-  { events, omitted, before, until, nodes }: DashboardTimeline,
+  timeline: DashboardTimeline,
   cluster: string,
   last: string,
+  alerts: readonly Alert[],
 ): Markup => {
-  const name = namesOf(nodes)
+  const { events, omitted, before } = timeline
   const pageAt = (query: Record<string, string>) =>
     `?${new URLSearchParams({ last, ...query }).toString()}#timeline`
-  const items = events.toReversed().map(
-    (event) =>
-      html`<li>
-        ${event.run == null ? html`<span class="faint">${timeElement(event.since)}</span>` : html`<a href="${runPath(cluster, event.run)}">${timeElement(event.since)}</a>`}
-        <span>${prose(eventText(event, until, name))}</span>
-      </li>`,
-  )
-  return html`${
-      items.length === 0
-        ? html`<p>Nothing has changed.</p>`
-        : html`<ol class="events">
-            ${items}
-          </ol>`
-    }
+  return html`${events.length === 0 ? html`<p>Nothing has changed.</p>` : eventList(timeline, cluster, alerts)}
     <p class="pages">
       ${before == null ? null : html`<a href="${pageAt({})}">Latest events</a>`}
       ${omitted === 0 ? null : html`<a href="${pageAt({ before: events[0]?.since ?? '' })}">Older events (${omitted})</a>`}

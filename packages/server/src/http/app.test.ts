@@ -30,6 +30,8 @@ const appOf = async (options: Partial<AppInput> = {}, ageMs = 0) => {
     records: recordsOf(workplace().history),
     pageRecords: options.records ?? recordsOf(workplace().history),
     auditsOf: () => [],
+    unrecordedAlerts: () => [],
+    now: Date.now,
     workers: () => [],
     metrics: await metricsOf(live, selfReport()),
     notices: async () => [],
@@ -47,9 +49,53 @@ const appOf = async (options: Partial<AppInput> = {}, ageMs = 0) => {
 
 it('links a finding to the page of its check', async () => {
   const get = await appOf()
-  expect(await (await get('/clusters/mail')).text()).toContain('href="/checks/test/alive"')
-  expect(await (await get('/checks/test/alive')).text()).toContain('<h1>test/alive</h1>')
+  expect(await (await get('/clusters/mail')).text()).toContain(
+    'href="/checks/test/alive?cluster=mail&amp;message=silent"',
+  )
+  expect(await (await get('/checks/test/alive')).text()).toContain('<h1>Runbook: test/alive</h1>')
   expect((await get('/checks/test/other')).status).toBe(404)
+})
+
+it('begins a runbook with what to do about the finding, and leads back to its cluster', async () => {
+  const sections = [
+    '# test/alive',
+    'Intro.',
+    '## Why',
+    '## What to do',
+    '### other',
+    '### silent',
+    '## Limits',
+  ]
+  const get = await appOf({ explain: async () => sections.join('\n\n') })
+  const page = await (await get('/checks/test/alive?cluster=mail&message=silent')).text()
+  expect([...page.matchAll(/<h[23]>([^<]*)/gu)].map(([, title]) => title).join()).toBe(
+    'What to do,silent,other,About this check,Why,Limits',
+  )
+  expect(page).toContain('href="/clusters/mail"')
+})
+
+it.each([
+  ['/clusters/shop/report', 200, '/clusters/shop'],
+  ['/clusters/new/report', 404, '/clusters/new'],
+  ['/clusters/shop/runs/expired', 404, '/clusters/shop'],
+  ['/clusters/shop/no/such/page', 404, '/clusters/shop'],
+  ['/clusters/other/report', 404, '/alerts'],
+  ['/incidents/unknown', 404, '/alerts'],
+  ['/no/such/page', 404, '/alerts'],
+])('answers %s with %i, the header and a link to %s', async (path, status, link) => {
+  const response = await (await appOf())(path)
+  expect(response.status).toBe(status)
+  expect(await response.text()).toMatch(new RegExp(`<header class="top">.*href="${link}"`, 'su'))
+})
+
+it('changes the revision of a page only with its own cluster', async () => {
+  const live = liveClusters(['shop', 'mail'])
+  const get = await appOf({ live, now: () => 0 })
+  const revisions = () =>
+    Promise.all(['shop', 'mail', ''].map(async (name) => (await get(`/revision?cluster=${name}`)).text()))
+  const before = await revisions()
+  live.update('shop', { report: await reportOf('shop') })
+  expect((await revisions()).map((one, index) => one !== before[index])).toEqual([true, false, true])
 })
 
 it('lists all clusters, worst first', async () => {
@@ -101,9 +147,10 @@ it('opens a recorded run, but only under its own cluster', async () => {
   const report = await reportOf('mail', failing())
   await history.record({ report })
   const get = await appOf({ records: recordsOf(history) })
-  expect(await (await get(`/clusters/mail/runs/${report.run.id}`)).text()).toContain(
-    'n3 (N3) does not answer',
+  expect(await (await get(`/clusters/mail/runs/${report.run.id}`)).text()).toMatch(
+    /This is a past report.*n3 \(N3\) does not answer/su,
   )
+  expect(await (await get('/clusters/mail/report')).text()).not.toContain('past report')
   expect(await (await get(`/api/clusters/mail/runs/${report.run.id}`)).json()).toMatchObject({
     run: report.run,
   })

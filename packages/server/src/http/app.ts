@@ -55,7 +55,6 @@ export const createApp = (input: AppInput): Hono => {
   })
 
   app.use(access(input.token, input.hasClientCertificates))
-  app.route('/', dashboard({ ...input, records: input.pageRecords }))
   app.get('/metrics', async (context) =>
     context.body(await input.metrics(), 200, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' }),
   )
@@ -124,5 +123,7 @@ export const createApp = (input: AppInput): Hono => {
       ? context.json({ error: 'the history has no report of this run' }, 404)
       : context.json(report)
   })
+  app.get('/api/*', (context) => context.json({ error: 'unknown path' }, 404))
+  app.route('/', dashboard({ ...input, records: input.pageRecords }))
   return app
 }

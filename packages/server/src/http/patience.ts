@@ -46,4 +46,6 @@ export const patientRecords = (records: Records, patience: Patience): Records =>
   auditPast: (...query) => patience(() => records.auditPast(...query), null),
   report: (...query) => patience(() => records.report(...query), null),
   alerts: (...query) => patience(() => records.alerts(...query), null),
+  incident: (...query) => patience(() => records.incident(...query), null),
+  incidentPast: (...query) => patience(() => records.incidentPast(...query), null),
 })

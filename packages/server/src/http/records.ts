@@ -4,6 +4,12 @@ import { dayMs } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import type { History } from '@restate-preflight/history'
 import type { Alert } from '../alerts/alert.ts'
+import {
+  type IncidentPast,
+  readIncident,
+  readIncidentPast,
+  type RecordedIncident,
+} from '../alerts/incident-past.ts'
 import { type AuditPast, auditPastOf, lastRecordedAudit } from '../audits.ts'
 import type { AlertList } from '../dashboard/alerts.ts'
 import type { LiveCluster } from '../live.ts'
@@ -27,6 +33,9 @@ export interface Records {
   report(cluster: string, run: string): Promise<Report | null>
   /** Null if the history cannot be read. */
   alerts(cluster: string | undefined, before: number | undefined, limit: number): Promise<AlertList | null>
+  /** Null if the history cannot be read. */
+  incident(id: string): Promise<RecordedIncident | null>
+  incidentPast(cluster: LiveCluster, last: Alert): Promise<IncidentPast | null>
 }
 
 interface TimelinePage {
@@ -86,6 +95,8 @@ export const recordsIn = (
       const isOwn = report !== null && (report.run.cluster ?? cluster) === cluster
       return watched !== undefined && isOwn ? watched.complete(report) : null
     },
+    incident: (id) => readIncident(history, id).catch(unreadable),
+    incidentPast: (cluster, last) => readIncidentPast(history, cluster, last).catch(unreadable),
     alerts: async (cluster, before, limit) => {
       const key = cluster === undefined ? undefined : (watchedClusterOf(cluster)?.key ?? cluster)
       const stored = await history.watch.alerts({ cluster: key, before, limit: limit + 1 }).catch(unreadable)

@@ -40,6 +40,6 @@ export const describeSchedule = (
     profile,
     profiles,
     failsSoon: pauseMs <= soonMs ? failsOn : null,
-    link: `${url}/clusters/${encodeURIComponent(name)}`,
+    url,
   }
 }

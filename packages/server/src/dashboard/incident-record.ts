@@ -1,0 +1,92 @@
+/**
+ * The sections of an incident's page that show its past.
+ * @packageDocumentation
+ */
+
+import { counted } from '@restate-preflight/core'
+import { breakable, html, type Markup, printable, prose, section } from '@restate-preflight/reporters/page'
+import type { Alert } from '../alerts/alert.ts'
+import type { IncidentPast } from '../alerts/incident-past.ts'
+import { runbookPath, runPath } from '../paths.ts'
+import { changeChip } from './alerts.ts'
+import { eventList } from './events.ts'
+import { timeElement } from './time.ts'
+
+const maxFindings = 5
+const maxChanges = 15
+
+/** The findings of an alert. Their steps are left out, because a command for an earlier state can do harm now. */
+export const foundSection = (alert: Alert): Markup => {
+  const { findings, effect, changedAt } = printable(alert)
+  const cards = findings.slice(0, maxFindings).map(
+    (finding) =>
+      html`<article class="finding">
+        <h3>
+          <span class="chip faint">${finding.severity}</span> <span>${prose(finding.summary)}</span>
+          <a class="id" href="${runbookPath(alert.cluster, finding)}">Runbook: ${finding.check}</a>
+        </h3>
+        <p>${prose(finding.details ?? '')}</p>
+      </article>`,
+  )
+  return section(
+    'found',
+    'What was found',
+    html`<p>From the alert of ${timeElement(changedAt)}: ${prose(effect)}</p>`,
+    cards,
+  )
+}
+
+/** The findings are the incident itself, and so is the state of the cluster. */
+export const changesSection = (past: IncidentPast | null): Markup => {
+  const title = 'What changed just before'
+  if (past?.changes == null) {
+    const reason = past === null ? 'The history is not available.' : 'The history has no earlier report.'
+    return section('changes', title, html`<p>${reason}</p>`)
+  }
+  const { before, lines, notCompared } = printable(past.changes)
+  const changes = lines.filter(({ kind }) => kind !== 'finding' && kind !== 'cluster')
+  const left = changes.length - maxChanges
+  return section(
+    'changes',
+    title,
+    changes.length === 0
+      ? html`<p>No release, restart or change of the metadata was recorded.</p>`
+      : html`<ul>
+          ${changes.slice(0, maxChanges).map(({ text }) => html`<li>${prose(text)}</li>`)}
+        </ul>`,
+    html`<p class="faint">
+      Compared with the check of ${timeElement(before.takenAt)}.
+      ${left > 0 ? `Not listed: ${counted(left, 'more change')}.` : null}
+      ${notCompared.map((what) => `Not compared: ${what}. `)}
+    </p>`,
+  )
+}
+
+/** The alerts, the newest first. The reports of a cluster can only be shown while it is in the configuration. */
+export const messagesSection = (alerts: readonly Alert[], hasReports: boolean): Markup => {
+  const items = alerts.map((alert) => {
+    const { id, answer, effect, changedAt, severity, status } = printable(alert)
+    return html`<li id="alert-${id}">
+      <span class="faint">${timeElement(changedAt)}</span> ${changeChip(alert)}
+      <div>
+        <p>
+          ${breakable(answer)}${status === 'firing' ? html`<span class="faint"> &middot; ${severity}</span>` : null}
+        </p>
+        <p class="faint">
+          ${prose(effect)}
+          ${hasReports && alert.run !== null ? html`<a href="${runPath(alert.cluster, alert.run)}">Report</a>` : null}
+        </p>
+      </div>
+    </li>`
+  })
+  return section(
+    'messages',
+    'Messages',
+    html`<ol class="alerts">
+      ${items}
+    </ol>`,
+  )
+}
+
+export const eventsSection = ({ during }: IncidentPast, cluster: string): Markup | null =>
+  during.events.length === 0 ? null : section('events', 'Events', eventList(printable(during), cluster))
