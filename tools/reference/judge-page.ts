@@ -54,15 +54,19 @@ const limits = {
   ],
   'more-late': [
     'A call that can be a long poll is not late until it takes twice as long as the slowest timeout. For expected codes, the limit is twice their 90th percentile, and in the first hour of a release, that of the earlier calls.',
-    'If a handler usually takes more than a minute, `check` notices neither a signal that never arrives nor slow calls that have succeeded.',
+    'If even the quick calls of a handler take more than a minute, `check` notices neither a signal that never arrives nor slow calls that have succeeded.',
     'A slowdown by less than a factor of ten becomes usual once it affects a tenth of the retained calls, except in the first hour of a release.',
     'A call that sleeps is not late, however long its timer is, unless the handler has a `duration`. To find timers, only one journal is read for each group of similar calls.',
   ],
   'new-error': [
     'A rare new error can pass if it looks usual: errors are grouped by their code and the first letter of their message. It can also pass if the handler usually has more than ten kinds of errors.',
   ],
+  'more-waits': [
+    'Once the share of waits is back to normal, calls that have lost their signal count as usual waits. `calls SERVICE/HANDLER` shows them.',
+    'Without a release, a rise can be only a medium finding if more than a tenth of the calls usually wait.',
+  ],
   hanging: [
-    'Hanging calls need 20 retained successes to compare with. A wait only counts if these came before it, or if a release has ended the fault. It never counts if three waits of over a minute have ended, so the first approvals of a workflow can be reported until then.',
+    'Hanging calls need 20 retained successes to compare with. A wait only counts if these came before it, or if a release has ended the fault. It never counts if waits are usual, or if three waits of over a minute have ended. So rare first approvals can be reported until then.',
   ],
   'may-rise': ['A release whose first calls still hang can pass once they make up 2% of its calls or less.'],
   'as-usual': [

@@ -88,7 +88,11 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
   },
   {
     reason: 'The advice is followed on a real server, in a test that records no times',
-    findings: ['services/calls-succeed hanging', 'services/calls-succeed loop-stopped'],
+    findings: [
+      'services/calls-succeed hanging',
+      'services/calls-succeed loop-stopped',
+      'services/calls-succeed more-waits',
+    ],
   },
   {
     reason: 'The advice is followed on a real server in `waiting-calls.e2e.test.ts`, which records no times',

@@ -27,6 +27,7 @@ const splits = [
   ['services/calls-succeed:many-end-in-error', 'few-errors'],
   ['services/calls-succeed:few-end', 'no-answer'],
   ['services/calls-succeed:new-delay', 'hanging'],
+  ['services/calls-succeed:new-delay', 'more-waits'],
   ['services/calls-succeed:left-hanging', 'hanging'],
 ] as const
 

@@ -19,7 +19,7 @@ const splits: Readonly<Record<string, readonly string[]>> = {
   'services/calls-succeed:returned-error': ['loop-stopped'],
   'services/calls-succeed:many-end-in-error': ['few-errors'],
   'services/calls-succeed:few-end': ['no-answer'],
-  'services/calls-succeed:new-delay': ['hanging'],
+  'services/calls-succeed:new-delay': ['hanging', 'more-waits'],
   'services/calls-succeed:left-hanging': ['hanging'],
 }
 

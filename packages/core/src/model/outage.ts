@@ -105,6 +105,7 @@ export interface HandlerDoubt extends Pick<
    * - `new-error`, `returned-error`: it has a server error that it never had, or only had in an incident.
    * - `few-errors`: a known error has become more frequent, but in few calls.
    * - `new-delay`: it has new late calls.
+   * - `more-waits`: since its release, more of its calls wait for a promise or signal.
    * - `few-succeed`, `few-end`: few or none of its calls succeed, or end at all.
    * - `no-answer`: its service has never sent anything for any of its calls.
    * - `hanging`, `left-hanging`: some of its calls hang, or those of an earlier release still do.
@@ -115,6 +116,7 @@ export interface HandlerDoubt extends Pick<
     | 'returned-error'
     | 'few-errors'
     | 'new-delay'
+    | 'more-waits'
     | 'few-succeed'
     | 'few-end'
     | 'no-answer'

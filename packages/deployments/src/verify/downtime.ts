@@ -48,7 +48,7 @@ export const findDowntime = (
   const limits = new Map(verdicts.map((one) => [handlerKey(one), one.lateSeconds]))
   const isLate = (group: CallGroup): boolean =>
     group.seconds - (group.timerSeconds ?? 0) >= (limits.get(handlerKey(group)) ?? Infinity)
-  const usualWaits = new Set(verdicts.flatMap((one) => one.usualWaits).flatMap(({ groups }) => groups))
+  const usualWaits = new Set(verdicts.flatMap((one) => [...one.usualWaits]))
   // A restart interrupts a wait for a signal, but does not explain one that is usual, or was late before.
   const waitsAnyway = (group: CallGroup): boolean =>
     usualWaits.has(group) ||

@@ -39,6 +39,7 @@ import {
   waitingCallsAreOpen,
 } from './start-rules.ts'
 import type { VerifyReport } from './verify-report.ts'
+import { moreCallsWait } from './wait-rules.ts'
 
 /** What one read shows about a release. */
 export interface ReleaseResult extends Pick<
@@ -88,6 +89,7 @@ const rules: readonly ReleaseRule[] = [
   movedCallsFailAgain,
   fewCallsSucceed,
   queueIsInherited,
+  moreCallsWait,
   smokeCallsAreOpen,
   handlerMayDoWorse,
   calledServiceFails,

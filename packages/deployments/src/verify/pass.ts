@@ -8,7 +8,6 @@ import {
   handlerKey,
   type HandlerVerdict,
   isOpen,
-  positionText,
   stepsToFindAddress,
   thresholds,
 } from '@restate-preflight/core/host'
@@ -17,6 +16,7 @@ import type { ReleaseEvidence, ReleaseRule, Ruling } from './evidence.ts'
 import { awaitedByPass } from './patience.ts'
 import { namesOf } from './release-words.ts'
 import { rolloutNotes, staleAgeOf } from './rollout.ts'
+import { describeUsualWaits } from './wait-rules.ts'
 
 /** Its calls are from the past, and say nothing about what callers get now. A rollback without `--force` looks like this. */
 export const wasSuperseded: ReleaseRule = ({ wasSuperseded, release }) => {
@@ -63,7 +63,6 @@ export const passed = (evidence: ReleaseEvidence): Ruling => {
       ...refusalNotes(evidence),
       ...evidence.verdicts.flatMap((own) => timerNotes(own, evidence)),
       ...evidence.verdicts.flatMap(describeUsualWaits),
-      ...evidence.verdicts.flatMap(describeOpenWaits),
       ...(staleAge === null ? rolloutNotes(snapshot, release, verdicts, aloneSeconds) : []),
     ],
     steps: [
@@ -125,29 +124,4 @@ const timerNotes = (own: HandlerVerdict, { forSeconds }: ReleaseEvidence): reado
   return [
     `${counted(count, 'call')} to ${handlerKey(own)} ${agree(count, 'waits', 'wait')} for a timer of ${elapsed(seconds * 1_000)}. The code after it was not verified.`,
   ]
-}
-
-const describeUsualWaits = (own: HandlerVerdict): readonly string[] => {
-  const notes: string[] = []
-  for (const { name, before, after } of own.usualWaits) {
-    if (after.failed === 0) continue
-    const calls = `${after.failed} of ${counted(after.calls, 'call')} to ${handlerKey(own)}`
-    const wait = positionText({ kind: 'signal', name: name || undefined }, own.service, after.failed)
-    notes.push(
-      `${calls} ${wait}, as ${before.failed} of ${before.calls} earlier calls do. The code after it was not verified.`,
-    )
-  }
-  return notes
-}
-
-/** If a handler's calls have always taken long, a lost signal looks like a new approval step. Only the user can tell them apart. */
-const describeOpenWaits = (own: HandlerVerdict): readonly string[] => {
-  const released = own.groups.filter(({ started }) => started[0] <= own.releaseSeconds)
-  const waiting = released.filter((group) => isOpen(group) && group.position?.kind === 'signal')
-  for (const [name, groups] of Map.groupBy(waiting, ({ position }) => position?.name)) {
-    if (2 * countOf(groups) <= countOf(released)) continue
-    const wait = positionText({ kind: 'signal', name }, own.service, countOf(groups))
-    return [`Most calls to ${handlerKey(own)} ${wait}. The code after it was not verified.`]
-  }
-  return []
 }

@@ -30,6 +30,8 @@ export const awaitedByPass = (evidence: ReleaseEvidence): string | null => {
   if (rare.length > 0) return `${targetsOf(rare)} ${agree(rare.length, 'has', 'have')} had few calls`
   if (open.length > 0) return `the first calls to ${targetsOf(open)} have not ended`
   if (erring.length > 0) return `a rise of the usual errors of ${targetsOf(erring)} is not ruled out`
+  const waiting = those(mayHideMoreWaits)
+  if (waiting.length > 0) return `a rise of the usual waits of ${targetsOf(waiting)} is not ruled out`
   if (due.length > 0) return `a scheduled call to ${targetsOf(due)} is due`
   const likely = those(isLikelyCalled)
   return likely.length > 0 ? `${targetsOf(likely)} will probably be called soon` : null
@@ -79,19 +81,32 @@ const hasFirstCallsOpen = (own: HandlerVerdict, evidence: ReleaseEvidence): bool
 
 /** A new error shows with one call, but the rise of a usual one needs many. */
 const mayHideRise = (own: HandlerVerdict, evidence: ReleaseEvidence): boolean => {
-  const { baseline, groups, releaseSeconds } = own
   const { calls = 0, open = 0, errors = 0 } = evidence.handlers[evidence.verdicts.indexOf(own)]?.after ?? {}
-  const risen = baseline.failingShare + thresholds.excludedRise
-  const areCallsArriving =
-    startedAgo(...groups).newest < thresholds.outageSeconds &&
-    (calls / releaseSeconds) * evidence.forSeconds >= callsOfEach
   return (
-    baseline.failingShare > 0 &&
-    risen < 1 &&
-    changedAgo(...groups).oldest > releaseSeconds &&
-    areCallsArriving &&
-    pValueOf({ calls: calls - open, failed: errors }, fixedShare(risen)) > thresholds.excludedChance
+    changedAgo(...own.groups).oldest > own.releaseSeconds &&
+    areCallsArriving(own, evidence) &&
+    mayBeAbove(own.baseline.failingShare, { calls: calls - open, failed: errors })
   )
+}
+
+const mayHideMoreWaits = (own: HandlerVerdict, evidence: ReleaseEvidence): boolean => {
+  if (own.waitShares === undefined) return false
+  const { before, after } = own.waitShares
+  return areCallsArriving(own, evidence) && mayBeAbove(before.failed / before.calls, after)
+}
+
+const areCallsArriving = (own: HandlerVerdict, evidence: ReleaseEvidence): boolean => {
+  const { calls = 0 } = evidence.handlers[evidence.verdicts.indexOf(own)]?.after ?? {}
+  return (
+    startedAgo(...own.groups).newest < thresholds.outageSeconds &&
+    (calls / own.releaseSeconds) * evidence.forSeconds >= callsOfEach
+  )
+}
+
+/** Whether these calls leave open that a usual share has risen by much. */
+const mayBeAbove = (usualShare: number, after: Parameters<typeof pValueOf>[0]): boolean => {
+  const risen = usualShare + thresholds.excludedRise
+  return usualShare > 0 && risen < 1 && pValueOf(after, fixedShare(risen)) > thresholds.excludedChance
 }
 
 /** The handlers that have not been seen, and whose scheduled call can end before the run does. */

@@ -1,9 +1,9 @@
-import { handlerOutages } from '@restate-preflight/core/host'
+import { handlerDoubts, handlerOutages } from '@restate-preflight/core/host'
 import { type Behavior, type Call, calls } from '@restate-preflight/engine/test/traffic'
 import { uniformFloat64 } from 'pure-rand/distribution/uniformFloat64'
 import { mersenne } from 'pure-rand/generator/mersenne'
 import { expect, it } from 'vitest'
-import { readAt, released, verified, watched } from '../../test/releases.ts'
+import { ofKind, readAt, released, verified, watched } from '../../test/releases.ts'
 
 const generator = mersenne(Number(process.env['PROPERTY_SEED'] ?? 1))
 const random = () => uniformFloat64(generator)
@@ -128,3 +128,48 @@ it(
     expect(passed).toBeLessThanOrEqual(4)
   },
 )
+
+const approval: Behavior = { open: 'waiting', shows: { position: { kind: 'signal', name: 'approval' } } }
+
+/** A young workflow whose calls wait for an approval or end at once. After the release, a share of them waits for ever. */
+const ordersOf = (share: number, lostShare = 0): readonly Call[] => {
+  const [earlier, perSecond] = [oneOf(60, 150, 600), oneOf(0.5, 2, 4)]
+  const waitSeconds = oneOf(Infinity, 40, 600)
+  return calls(earlier + 200 * perSecond, [-earlier / perSecond, 200], (index) => {
+    if (index >= earlier && random() < lostShare) return { ...approval, takes: Infinity }
+    return random() < share ? { ...approval, takes: waitSeconds } : { takes: 0.3 }
+  })
+}
+
+const verifyOrders = async (times: number, createOrders: () => readonly Call[]) => {
+  const results = { passed: 0, failed: 0, inconclusive: 0 }
+  for (let release = 0; release < times; release++)
+    results[(await watched([createOrders()], { change: ofKind('workflow') })).result]++
+  return results
+}
+
+it(
+  'passes 95 of 100 unchanged releases whose calls may wait, and fails none',
+  { timeout: 400_000 },
+  async () => {
+    const { passed, failed } = await verifyOrders(300, () => ordersOf(oneOf(0.1, 0.2, 0.5)))
+    console.log(`${passed} of 300 unchanged releases with waits passed, and ${failed} failed`)
+    expect([passed >= 285, failed]).toEqual([true, 0])
+  },
+)
+
+it('passes no release in which all calls wait instead of some', { timeout: 400_000 }, async () => {
+  const { passed } = await verifyOrders(100, () => ordersOf(oneOf(0.1, 0.2, 0.5), 1))
+  console.log(`${passed} of 100 releases with lost signals passed`)
+  expect(passed).toBe(0)
+})
+
+it('has a finding for at most 1 of 100 workflows with a steady share of waits', { timeout: 400_000 }, () => {
+  const hasFinding = (series: readonly Call[], ageSeconds: number): boolean => {
+    const snapshot = ofKind('workflow')(released({ calls: [series], ageSeconds })).build()
+    return handlerOutages(snapshot).length + handlerDoubts(snapshot).length > 0
+  }
+  const found = countOf(1_000, () => hasFinding(ordersOf(oneOf(0.1, 0.2, 0.5)), oneOf(30, 90, 190)))
+  console.log(`${found} of 1,000 workflows with a steady share of waits had a finding`)
+  expect(found).toBeLessThanOrEqual(10)
+})

@@ -1,11 +1,11 @@
 import { facts } from '@restate-preflight/core'
-import { handlerOutages } from '@restate-preflight/core/host'
+import { handlerDoubts, handlerOutages } from '@restate-preflight/core/host'
 import type { CallGroup } from '@restate-preflight/core/model'
 import { type Behavior, type Call, calls } from '@restate-preflight/engine/test/traffic'
 import type { ClusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { limited, wait } from '../../test/agreement/parts.ts'
-import { released, watched } from '../../test/releases.ts'
+import { released, type Scene, watched } from '../../test/releases.ts'
 
 const waitFor = (name: string): Behavior => ({ ...wait, shows: { position: { kind: 'signal', name } } })
 const [review, payment] = [waitFor('review'), waitFor('payment')]
@@ -37,7 +37,9 @@ describe.for([
   it('passes if about the same share of its calls wait for it, and names the wait', async () => {
     const report = await verify([...lastMinute, ...arrive(0, 130, 4)])
     expect(report).toMatchObject({ exitCode: 0 })
-    expect(report.notes.join()).toContain('calls to Cart/add wait for the promise or signal "review", as ')
+    expect(report.notes.join()).toContain(
+      'Calls to Cart/add wait for the promise or signal "review". The code after it',
+    )
   })
 
   it('passes if only one earlier call waits', async () => {
@@ -50,17 +52,44 @@ describe.for([
     expect(await verify(all)).toMatchObject({ exitCode: 0 })
   })
 
-  it.for([review, payment])('names a new approval step if calls have always taken long', async (how) => {
-    const report = await verify([...arrive(-600, 0, 5), ...arrive(0, 130, 1, how)])
-    expect(report).toMatchObject({ exitCode: 0 })
-    expect(report.notes.join()).toContain('Most calls to Cart/add wait for the promise or signal')
+  it.for<readonly [string, string, readonly Call[]]>([
+    ['all of its calls wait', 'review', [...arrive(-600, 0, 5), ...arrive(0, 130, 1)]],
+    ['all of them wait for another', 'payment', [...arrive(-600, 0, 5), ...arrive(0, 130, 1, payment)]],
+    ['the same share waits for another', 'payment', [...arrive(-600, 0, 5), ...arrive(0, 130, 5, payment)]],
+    ['all of them wait after a lull', 'review', [...lastMinute, ...arrive(0, 130, 1)]],
+    ['half of them wait instead of a few', 'review', [...arrive(-600, 0, 20), ...arrive(0, 130, 2)]],
+    [
+      'as many again wait for another promise',
+      'payment',
+      [...lastMinute, ...arrive(0, 130, 5), ...calls(65, [0, 130], payment)],
+    ],
+    [
+      'all of them wait, and the earlier ones were answered after minutes',
+      'review',
+      [...arrive(-900, 0, 5, { ...review, takes: 200 }), ...arrive(0, 130, 1)],
+    ],
+  ])('is undecided if %s, and names the promise', async ([, name, all]) => {
+    const { exitCode, because, nextSteps } = await verify(all)
+    expect([exitCode, because]).toEqual([
+      3,
+      expect.stringContaining(`more calls to Cart/add wait for the promise or signal "${name}" than before`),
+    ])
+    expect(nextSteps.map(({ text }) => text).join()).toContain('outages: { Cart/add: { duration: 7d } }')
   })
 
-  it('does not name one promise for calls that wait for two', async () => {
-    const waits = calls(260, [0, 130], (index) => [review, payment, {}][index % 3] ?? {})
-    const report = await verify([...arrive(-600, 0, 5), ...waits])
-    expect(report).toMatchObject({ exitCode: 0 })
-    expect(report.notes.join()).not.toContain('Most calls')
+  it('passes if each call waits for a promise with its own name', async () => {
+    const named = arrive(-120, 130, 5).map((call) =>
+      call.open === undefined ? call : { ...call, ...waitFor(`review-${call.at}`) },
+    )
+    expect(await verify(named)).toMatchObject({ exitCode: 0 })
+  })
+
+  it('does not pass if half of its calls hang in a step', async () => {
+    const hanging = calls(260, [0, 130], { takes: Infinity, open: 'in-step' })
+    expect(await verify([...arrive(-600, 130, 3), ...hanging])).toMatchObject({
+      exitCode: 3,
+      because: expect.stringContaining('are in a step'),
+    })
   })
 
   it('needs calls of its own', async () => {
@@ -68,12 +97,7 @@ describe.for([
   })
 
   it.for<readonly [string, readonly Call[]]>([
-    ['all of its calls wait', [...lastMinute, ...arrive(0, 130, 1)]],
-    ['half of its calls wait', [...arrive(-600, 0, 20), ...arrive(0, 130, 2)]],
-    [
-      'as many again wait for another promise',
-      [...lastMinute, ...arrive(0, 130, 5), ...calls(65, [0, 130], payment)],
-    ],
+    ['they were too rare to be usual', [...arrive(-600, 0, 300), ...arrive(0, 130, 1)]],
     [
       'these calls are from an incident that was over',
       [
@@ -89,19 +113,74 @@ describe.for([
   })
 })
 
-it('fails a release whose calls wait for longer than a set duration', async () => {
-  const all = [...arrive(-600, 0, 5), ...arrive(0, 130, 1)]
-  const change = (_: ClusterBuilder, now: number) =>
-    released({ calls: [all], ageSeconds: now, ...limited({ durationSeconds: 5 }) })
-  expect(await watched([], { change })).toMatchObject({ exitCode: 1 })
+describe('a new approval step', () => {
+  const withDuration = (all: readonly Call[], durationSeconds: number) =>
+    watched([], {
+      change: (_, now) => released({ calls: [all], ageSeconds: now, ...limited({ durationSeconds }) }),
+    })
+
+  it.for([5, 20, Infinity])(
+    'passes within a set duration, if one call in %d waited before',
+    async (every) => {
+      const report = await withDuration([...arrive(-600, 0, every), ...arrive(0, 130, 1)], 7 * 86_400)
+      expect([report.exitCode, report.notes.join()]).toEqual([0, expect.stringContaining('"review"')])
+    },
+  )
+
+  it('fails if its calls wait for longer than a set duration', async () => {
+    expect(await withDuration([...arrive(-600, 0, 5), ...arrive(0, 130, 1)], 5)).toMatchObject({
+      exitCode: 1,
+    })
+  })
 })
 
-it('check does not blame a release for waits that the previous revision has too', () => {
-  const before = [...arrive(-120, -40, 4), ...arrive(-40, 0, Infinity).slice(60)]
-  const lull = arrive(-200, -170, Infinity)
-  const findReleases = (every: number) =>
-    handlerOutages(released({ calls: [lull, before, arrive(0, 60, every)] }).build()).map(
-      (one) => one.release,
-    )
-  expect([findReleases(4), findReleases(1)]).toMatchObject([[null], [{ revision: 8 }]])
+describe('check', () => {
+  const find = (all: readonly Call[], scene: Scene = {}): string => {
+    const snapshot = released({ calls: [all], ...scene }).build()
+    return [
+      ...handlerOutages(snapshot).map(() => 'outage'),
+      ...handlerDoubts(snapshot).map(({ because }) => because),
+    ].join()
+  }
+  const hoursLater = { ageSeconds: 7_260 }
+
+  it.for<readonly [string, string, readonly Call[], Scene?]>([
+    ['the same share waits', '', [...lastMinute, ...arrive(0, 60, 4)]],
+    ['the same share waits for 40 s', '', arrive(-60, 60, 5, { ...review, takes: 40 })],
+    ['a few have always waited', '', arrive(-600, 60, 30)],
+    ['all calls wait since the release', 'more-waits', [...arrive(-60, 0, 5), ...arrive(0, 60, 1)]],
+    ['they do so after a lull', 'more-waits', [...lastMinute, ...arrive(0, 60, 1)]],
+    [
+      'they still do hours later',
+      'more-waits',
+      [...arrive(-60, 0, 5), ...calls(200, [0, 7_260], review)],
+      hoursLater,
+    ],
+    [
+      'all wait without a release',
+      'new-delay',
+      [...arrive(7_000, 7_200, 5), ...arrive(7_200, 7_260, 1)],
+      hoursLater,
+    ],
+    [
+      'all wait instead of a few',
+      'outage',
+      [...arrive(7_000, 7_200, 20), ...arrive(7_200, 7_260, 1)],
+      hoursLater,
+    ],
+    [
+      'all wait within a set duration',
+      '',
+      [...arrive(-60, 0, 5), ...arrive(0, 60, 1)],
+      limited({ durationSeconds: 3_600 }),
+    ],
+    [
+      'all wait for longer than it',
+      'outage',
+      [...arrive(-60, 0, 5), ...arrive(0, 600, 1)],
+      { ageSeconds: 600, ...limited({ durationSeconds: 300 }) },
+    ],
+  ])('if %s, finds "%s"', ([, expected, all, scene]) => {
+    expect(find(all, scene)).toBe(expected)
+  })
 })

@@ -129,6 +129,7 @@ const problemsIn = (snapshot: Snapshot): ReadonlyMap<string, Judged> =>
         'left-hanging': `calls to ${key} from an earlier release still hang`,
         'loop-stopped': `a loop of ${key} has stopped`,
         'new-delay': `some calls to ${key} are late`,
+        'more-waits': `more calls to ${key} wait than before its release`,
         'few-succeed': `few or no calls to ${key} succeed`,
         'few-end': `few or no calls to ${key} end`,
         'no-answer': `no call to ${key} has been answered`,

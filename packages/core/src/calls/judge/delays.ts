@@ -9,11 +9,11 @@ import { thresholds } from './thresholds.ts'
 
 /** The calls that late calls are compared with. Undefined if the delay is over or was brief, or if it is work that moves. */
 export const beforeDelay = (evidence: Evidence): Share | undefined => {
-  const { limits, having, lateSeconds, waits, isDurationSet } = evidence
+  const { limits, having, lateSeconds, waits } = evidence
   const { bad, onsetSeconds, sinceFirst, after, usual, now } = evidence.trends.late
   if (bad.length === 0 || (!bad.some(isOpen) && hasRecovered(sinceFirst, evidence))) return undefined
   // A wait that is acceptable while it is open stays so. An ended call does not show whether it has waited.
-  if (waits === 'unlimited' && !isDurationSet && bad.every(hasSucceeded)) return undefined
+  if (waits === 'unlimited' && bad.every(hasSucceeded)) return undefined
   const end = bad.some(isOpen) ? 0 : changedAgo(...bad).newest
   const halfway = (onsetSeconds + end) / 2
   // The first calls of a batch end before they are late.

@@ -1,5 +1,5 @@
 import type { CallGroup } from '../../model/index.ts'
-import { changedAgo } from './ages.ts'
+import { changedAgo, startedAgo } from './ages.ts'
 import type { CallResult } from './classify.ts'
 import { beforeDelay } from './delays.ts'
 import type { Evidence } from './evidence.ts'
@@ -21,6 +21,7 @@ export interface CallDoubt {
     | 'returned-error'
     | 'few-errors'
     | 'new-delay'
+    | 'more-waits'
     | 'few-succeed'
     | 'few-end'
     | 'no-answer'
@@ -32,7 +33,7 @@ const { largeRise, nearlyHalf, minBaselineCalls } = thresholds
 
 /** The first doubt that applies. */
 export const findDoubt = (evidence: Evidence): CallDoubt | undefined => {
-  const { limits, trends, having, releaseSeconds, isNewRelease } = evidence
+  const { limits, trends, having, releaseSeconds, isNewRelease, waitShares } = evidence
   const { failed, retried, late } = trends
   const since = (...results: readonly CallResult[]) =>
     having(...results).filter((group) => changedAgo(group).newest <= releaseSeconds)
@@ -52,6 +53,7 @@ export const findDoubt = (evidence: Evidence): CallDoubt | undefined => {
   const hasNoLimit = limits.failingShare === undefined
   const hasSuccess = since('ok', 'late').some((group) => !isOpen(group) || group.state === 'waiting')
   const isNearlyHalf = exceeds(failed, nearlyHalf) && failed.now.failed > nearlyHalf * failed.now.calls
+  const { rise = 'none', isOfRelease = false, groups: waiting = [] } = waitShares ?? {}
   const rules: readonly (readonly [
     CallDoubt['rule'],
     CallDoubt['because'],
@@ -71,12 +73,19 @@ export const findDoubt = (evidence: Evidence): CallDoubt | undefined => {
       !hasSuccess && evidence.lateSeconds === Infinity && countOf(unanswered) >= limits.calls,
       unanswered,
     ],
+    [
+      'more-waits',
+      isOfRelease ? 'more-waits' : 'new-delay',
+      rise === 'clear' && startedAgo(...waiting).oldest >= limits.seconds,
+      waiting,
+    ],
     ['new-delay', 'new-delay', exceeds(late, largeRise) && isNewDelay(evidence), late.bad],
     ['still-retried', 'few-succeed', true, beforeShortRecovery(retried, evidence)],
     ['mostly-hanging', 'few-end', late.usual.calls === 0 && exceeds(late, 0.5), hanging],
     ['young-failures', 'unsettled', !hasSuccess, since('retried', 'stuck', 'late')],
     ['young-retries', 'unsettled', retried.now.failed >= largeRise * retried.now.calls, retried.bad],
     ['may-rise', 'unsettled', true, risingCalls(evidence)],
+    ['may-rise', 'unsettled', rise === 'clear' || (rise === 'possible' && isNewRelease), waiting],
   ]
   return rules.flatMap(([rule, because, applies, groups]) =>
     applies && groups.length > 0 ? { rule, because, groups } : [],

@@ -6,6 +6,7 @@ import type { CallLimits } from './limits.ts'
 import { countOf, hasSucceeded, isOpen, quantileSeconds, seriesOf, type Slice } from './series.ts'
 import { thresholds } from './thresholds.ts'
 import { type Trend, trendOf } from './trend.ts'
+import type { WaitShares } from './waits.ts'
 
 /** The calls of one handler, with what the judge has to know about its service. */
 export interface HandlerCalls {
@@ -23,14 +24,17 @@ export interface HandlerCalls {
   readonly isServiceDown: boolean
   /** The kinds of queues that have nothing to wait for. */
   readonly stuckStates: readonly CallGroup['state'][]
-  /** The groups that count as good calls, although they are late. */
-  readonly excused?: readonly CallGroup[]
 }
 
 /** The same calls with their results. */
 export interface ClassifiedCalls extends HandlerCalls, Expectations {
   readonly results: ReadonlyMap<CallGroup, CallResult>
   readonly having: (...results: readonly CallResult[]) => readonly CallGroup[]
+  /** Calls that wait have their own limit. */
+  readonly expectedOf: (group: CallGroup) => Expectations
+  /** As in `CallVerdict`. */
+  readonly usualWaits: ReadonlySet<CallGroup>
+  readonly waitShares: WaitShares | undefined
 }
 
 /** What the rules look at: a trend for each kind of bad calls, and one for all calls that fail or hang. */
@@ -41,7 +45,7 @@ export interface Evidence extends ClassifiedCalls {
 
 /** Puts the calls in the order of time, and divides them into the baseline and the present. An unknown result is in neither. */
 export const gatherEvidence = (calls: ClassifiedCalls): Evidence => {
-  const { groups, results, releaseSeconds } = calls
+  const { groups, results, releaseSeconds, expectedOf, usualWaits } = calls
   const settled = groups.filter((group) => results.get(group) !== 'open')
   const trendsIn = (series: readonly Slice[]) => {
     const isBad = (group: CallGroup): boolean => results.get(group) !== 'ok' && !hasSucceeded(group)
@@ -57,7 +61,8 @@ export const gatherEvidence = (calls: ClassifiedCalls): Evidence => {
   }
   // A call at its usual wait counts next to the calls that arrived with it. Its later steps would look like a recovery from their errors.
   const isAtWait = (group: CallGroup): boolean =>
-    isOpen(group) && results.get(group) === 'ok' && group.erredSeconds === undefined
+    usualWaits.has(group) ||
+    (isOpen(group) && results.get(group) === 'ok' && group.erredSeconds === undefined)
   const { overall, trendFor } = trendsIn(
     seriesOf(settled, (group) => (isAtWait(group) ? group.started : group.changed)),
   )
@@ -76,7 +81,8 @@ export const gatherEvidence = (calls: ClassifiedCalls): Evidence => {
     )
   }
   // A late call stays late when it ends with an error. A quick error does not show how long the work takes.
-  const isLate = (group: CallGroup): boolean => results.get(group) !== 'ok' && takesTooLong(group, calls)
+  const isLate = (group: CallGroup): boolean =>
+    results.get(group) !== 'ok' && takesTooLong(group, expectedOf(group))
   const timed = settled.filter((group) => group.state !== 'failed' || isLate(group))
   const horizon = undecidedSeconds(groups.filter(isOpen), calls)
   const byStart = seriesOf(timed, 'started').filter(({ ageSeconds }) => ageSeconds > horizon)

@@ -20,6 +20,8 @@ export interface Expectations {
   /** The usual duration, and the one from which a call is late; infinite if nothing shows how long calls take. */
   readonly usualSeconds: number
   readonly lateSeconds: number
+  /** The time from which an open call counts as waiting; infinite if even the quick calls may wait for a person. */
+  readonly quickSeconds: number
   readonly isDurationSet: boolean
   /** Whether no call has succeeded, or fewer than have failed one after the other without any answer. */
   readonly areAnswersRare: boolean
@@ -34,7 +36,8 @@ export interface Expectations {
   readonly isNewRelease: boolean
 }
 
-interface Circumstances {
+/** What is known about a handler apart from its calls. */
+export interface Circumstances {
   readonly kind?: Handler['kind'] | undefined
   /** Only set while a release is verified. */
   readonly watchSeconds?: number | undefined
@@ -84,31 +87,49 @@ export const learnExpectations = (
     ...endedWith(timeoutCode, isTimeoutAnError ? [] : all).map(({ seconds }) => seconds),
     ...limits.codes.map((code) => quantileSeconds(endedWith(code, past), thresholds.usualQuantile)),
   ].filter(Number.isFinite)
+  // A longer time for outages declares that shorter delays are normal.
+  const minSeconds = Math.max(
+    limits.seconds > thresholds.outageSeconds ? limits.seconds : 0,
+    ...timeouts.map((seconds) => thresholds.timeoutFactor * seconds),
+  )
   const lateSeconds =
     limits.durationSeconds ??
-    Math.max(
-      lateAfter(Math.min(usualSeconds, hasSlowed ? median : Infinity)),
-      // A longer time for outages declares that shorter delays are normal.
-      limits.seconds > thresholds.outageSeconds ? limits.seconds : 0,
-      ...timeouts.map((seconds) => thresholds.timeoutFactor * seconds),
-    )
-  const exceeds = (seconds: number): boolean =>
-    usualSeconds > (watchSeconds ?? 0) && lateSeconds > lateAfter(seconds)
+    Math.max(lateAfter(Math.min(usualSeconds, hasSlowed ? median : Infinity)), minSeconds)
+  const quickest = quantileSeconds(successes, thresholds.quickQuantile)
+  const quickSeconds =
+    quickest < thresholds.longWaitSeconds ? Math.max(lateAfter(quickest), minSeconds) : Infinity
+  const times = { usualSeconds, lateSeconds, quickSeconds }
   return {
-    usualSeconds,
-    lateSeconds,
+    ...times,
     isDurationSet: limits.durationSeconds !== undefined,
     areAnswersRare: lateSeconds === Infinity || areMostUnanswered(all, limits),
-    waits: exceeds(thresholds.longWaitSeconds)
-      ? 'unlimited'
-      : exceeds(thresholds.usualWaitSeconds)
-        ? 'usual'
-        : 'unusual',
+    waits: (limits.durationSeconds === undefined ? learnWaits : allowWaits)(times, watchSeconds),
     pollSeconds: limits.durationSeconds ?? learnPolling(successes),
     expectedCodes: new Set([...limits.codes, ...(isLongPoll ? [timeoutCode] : [])]),
     isTimeoutAnError,
     isNewRelease,
   }
+}
+
+/** What is expected of the calls that wait, if their waits usually take this long. */
+export const expectWaits = (all: Expectations, usualSeconds: number, watchSeconds?: number): Expectations => {
+  const times = { ...all, usualSeconds, lateSeconds: Math.max(all.lateSeconds, lateAfter(usualSeconds)) }
+  return { ...times, waits: learnWaits(times, watchSeconds) }
+}
+
+type Times = Pick<Expectations, 'usualSeconds' | 'lateSeconds' | 'quickSeconds'>
+
+/** Calls that usually end within the watch have to end. */
+const learnWaits = ({ usualSeconds, lateSeconds }: Times, watchSeconds = 0): Expectations['waits'] => {
+  if (usualSeconds <= watchSeconds) return 'unusual'
+  if (lateSeconds > lateAfter(thresholds.longWaitSeconds)) return 'unlimited'
+  return lateSeconds > lateAfter(thresholds.usualWaitSeconds) ? 'usual' : 'unusual'
+}
+
+/** A configured duration that outlasts the watch accepts a new wait, once the quick calls have had their time to end. */
+const allowWaits = (times: Times, watchSeconds = 0): Expectations['waits'] => {
+  const isAccepted = times.quickSeconds < watchSeconds && watchSeconds < times.lateSeconds
+  return isAccepted || learnWaits(times, watchSeconds) !== 'unusual' ? 'usual' : 'unusual'
 }
 
 /** A restart of the service fails all calls within a moment. */

@@ -10,10 +10,10 @@ import { findHangs, nameHangs } from './hangs.ts'
 import { type CallVerdict, judgeCalls } from './judge.ts'
 import { withoutHealed, withoutOldErrors, worksOffQueue } from './leftovers.ts'
 import { limitsFor } from './limits.ts'
+import { isWaiting } from './open-waits.ts'
 import { pollingCalls } from './polling.ts'
 import { countOf, hasSucceeded, isOpen } from './series.ts'
 import { thresholds } from './thresholds.ts'
-import { clearBlame, excuseWaits, findUsualWaits, type UsualWait } from './usual-waits.ts'
 
 /** The verdict on a handler, with the calls that it rests on. */
 export interface HandlerVerdict extends CallVerdict, HandlerCalls {
@@ -23,8 +23,6 @@ export interface HandlerVerdict extends CallVerdict, HandlerCalls {
   readonly inherited: readonly CallGroup[]
   /** The open calls that are not going to end, also those of earlier releases. */
   readonly hanging: readonly CallGroup[]
-  /** The waits for signals that the previous revision has too. */
-  readonly usualWaits: readonly UsualWait[]
 }
 
 /** Judges each handler with calls. With `tested`, the verdicts are about that code, and otherwise about what callers experience. */
@@ -102,25 +100,23 @@ export const handlerVerdicts = (
     )
     const judgeWithoutRelease = judging(service, groups, Infinity)
     const isOlder = (group: CallGroup): boolean => changedAgo(group).oldest > releaseSeconds
-    const isLeftOpen = (group: CallGroup): boolean => isOpen(group) && isOlder(group)
     return [...Map.groupBy(groups, ({ handler }) => handler)].map(([handler, own]): HandlerVerdict => {
       const inherited = own.filter(
         (group) => isInherited(group, release) && (isOpen(group) || !isOlder(group)),
       )
-      const judged = judge(handler)
-      const usualWaits = findUsualWaits(judged)
-      const fair = tested === undefined ? clearBlame(judged, usualWaits) : excuseWaits(judged, usualWaits)
       const verdict = {
         service,
         handler,
         inherited,
-        usualWaits,
-        ...withLeftovers(fair, own, tested !== undefined),
+        ...withLeftovers(judge(handler), own, tested !== undefined),
       }
       const isQueued = verdict.rule === 'inherited-queue'
       const successes = countOf(own.filter((group) => hasSucceeded(group) && !isOlder(group)))
       const isOver =
         successes >= thresholds.recoveryCalls && own.every(({ state }) => state !== 'behind-failure')
+      // More waits since the release do not make the earlier ones an outage.
+      const isLeftOpen = (group: CallGroup): boolean =>
+        isOpen(group) && isOlder(group) && !(verdict.rule === 'more-waits' && isWaiting(group))
       const isSettled = verdict.trouble?.hasLasted === true || isOver
       if (tested !== undefined || (!isQueued && (isSettled || !own.some(isLeftOpen)))) return verdict
       // A registration alone ends no outage.
@@ -137,7 +133,7 @@ const withLeftovers = (
   verdict: HandlerCalls & CallVerdict,
   all: readonly CallGroup[],
   isTested: boolean,
-): Omit<HandlerVerdict, 'service' | 'handler' | 'inherited' | 'usualWaits'> => {
+): Omit<HandlerVerdict, 'service' | 'handler' | 'inherited'> => {
   const { trouble, doubt } = verdict
   if (!worksOffQueue(all, verdict)) {
     const hanging = findHangs(verdict)

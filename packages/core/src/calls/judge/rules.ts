@@ -26,6 +26,8 @@ export const doubtRules = {
     'Many calls have got neither a step nor a result for minutes, and none has ever ended. `check` is then inconclusive.',
   'not-started': 'Calls do not start, and none has succeeded since the release.',
   unanswered: 'The service has sent nothing for any call, and no call shows how long that may take.',
+  'more-waits':
+    'The share of calls that wait for a promise or signal has clearly risen. After a release, `check` is then inconclusive.',
   'new-delay': 'The share of late calls has doubled, but that is not a clear outage.',
   'still-retried': 'A few calls have succeeded again, while earlier calls are still retried.',
   'mostly-hanging': 'Most calls hang, and there is no earlier period to compare with.',

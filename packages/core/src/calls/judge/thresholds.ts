@@ -39,6 +39,18 @@ const thresholdTable = {
     0.75,
     'If this share of the calls of a release is late by the earlier median, that median is the usual duration.',
   ],
+  quickQuantile: [
+    0.2,
+    'A call waits if it is late by the duration of this share of the successes. Most successes may have waited.',
+  ],
+  usualWaitShare: [
+    0.02,
+    'Waits are part of the work of a handler if this share of its ordinary calls has them.',
+  ],
+  firstWaitShare: [
+    0.1,
+    'Without earlier waits, a handler that is not a workflow needs this share. Fewer may be lost signals.',
+  ],
   minBaselineCalls: [10, 'Fewer calls do not show what is usual.'],
   quickestCalls: [
     20,
@@ -102,7 +114,10 @@ const thresholdTable = {
     'The level for the first bad calls of a handler. Searching for their beginning finds more rises by chance.',
   ],
   searchedChance: [1e-6, 'The level for all other rises, whose baseline was searched for too.'],
-  blameChance: [0.01, 'The level at which an outage is worse than the time just before the release.'],
+  blameChance: [
+    0.01,
+    'The level at which an outage is worse than the time just before the release, or a small rise of waits is in doubt.',
+  ],
   doubtfulChance: [0.05, 'Below this level, a rise is not passed, and earlier bad calls count as one burst.'],
   firstRise: [0.02, 'If no call failed before, a release does not pass while more than this share does.'],
   nearlyHalf: [0.4, 'A larger share of errors may be the majority after a few more calls.'],
@@ -150,7 +165,10 @@ const thresholdTable = {
     20,
     'It waits for this many calls of each. They show a new fault in a fifth of the calls 99 times in 100.',
   ],
-  excludedRise: [0.2, 'While calls arrive, it also waits until this rise of a usual error is ruled out.'],
+  excludedRise: [
+    0.2,
+    'While calls arrive, it also waits until this rise of a usual error or wait is ruled out.',
+  ],
   excludedChance: [1e-3, 'The significance level for that. The test is repeated at each read.'],
   missedCalls: [
     5,

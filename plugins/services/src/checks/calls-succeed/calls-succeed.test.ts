@@ -145,6 +145,15 @@ checkTester(callsSucceed, {
           ),
         ],
         ['hanging', 'medium', withGroups([900, 'succeeded', [900, 1]], [4, 'waiting', [400, 100]])],
+        [
+          'more-waits',
+          'medium',
+          withGroups(
+            [80, 'succeeded', [600, 30], { deployment: 'dp_0' }],
+            [20, 'waiting', [600, 30], { deployment: 'dp_0' }],
+            [30, 'waiting', [19, 3]],
+          ).change(facts.outcomes, (all) => ({ ...all, now })),
+        ],
         ['loop-stopped', 'medium', withStoppedLoop()],
         ['new-delay', 'medium', withGroups(working, [3, 'running', [40, 5]])],
         ['few-succeed', 'medium', withGroups([2, 'failed', [60, 1]])],

@@ -108,6 +108,19 @@ export const messages = {
     impact: '{ended} been late. It is not clear that this is an outage.',
     fix: forWaits,
   },
+  'more-waits': {
+    isInconclusive: true,
+    summary: 'More calls to {handlers} wait than before the last release',
+    details: '{seen}.',
+    impact: waiting,
+    fix: [
+      forWaits[0],
+      {
+        ...ifIntended,
+        text: 'If the wait is intended, such as a new approval step, set the `duration` of the handler under `outages`. See:',
+      },
+    ],
+  },
   'few-succeed': { ...doubt, summary: 'Too few calls to {handlers} succeed' },
   'few-end': {
     summary: 'Calls to {handlers} wait, and few or none have ended',
