@@ -3,6 +3,9 @@ import { expect, it } from 'vitest'
 import { startReceiver, webhookAt } from '../../test/receiver.ts'
 import { failing, reportOf } from '../../test/reports.ts'
 import { eventually, explain, settings, started, watchedClusterOf, workplace } from '../../test/serving.ts'
+import { afterRun, noIncidents } from '../alerts/incidents.ts'
+import { summaryOf } from '../summary.ts'
+import { incidentPage } from './incident.ts'
 
 const textAt = async (link: string): Promise<string> =>
   (await (await fetch(link)).text()).replaceAll(/(?:<[^>]*>|\s)+/gu, ' ')
@@ -59,4 +62,30 @@ it('has a page for an incident that could not be recorded', { timeout: 60_000 },
   expect(await textAt(link)).toMatch(
     /Ongoing: shop: 1 of 4 partitions is stalled.* The history is not available/u,
   )
+})
+
+it.each([
+  ['Ended', clusterBuilder()],
+  ['Ongoing', failing()],
+])('calls the incident of an audit %s after a regular check', async (word, later) => {
+  const audit = await reportOf('shop', failing(), undefined, { profile: 'audit' })
+  const schedule = {
+    cluster: 'shop',
+    profile: 'audit',
+    profiles: ['default', 'audit'],
+    failsSoon: null,
+    url: '',
+  }
+  const { state, alerts } = afterRun(noIncidents, schedule, audit)
+  const regular = await reportOf('shop', later)
+  const report = { ...regular, run: { ...regular.run, endedAt: '2999-01-01T00:00:00.000Z' } }
+  const cluster = { name: 'shop', status: report, report, others: [audit] }
+  const { title } = incidentPage({
+    alerts: [alerts[0]?.last ?? expect.unreachable()],
+    state,
+    watched: { cluster, summary: summaryOf(cluster, Infinity, 0) },
+    past: null,
+    now: 0,
+  })
+  expect(title.split(':')[0]).toBe(word)
 })

@@ -17,6 +17,7 @@ import type { IncidentPast } from '../alerts/incident-past.ts'
 import { type AlertState, type Incident, scheduleOf } from '../alerts/incidents.ts'
 import { findLull } from '../alerts/relapses.ts'
 import type { LiveCluster } from '../live.ts'
+import { withoutEnded } from '../open-problems.ts'
 import { clusterPath, runbookPath } from '../paths.ts'
 import { type ClusterSummary, namedHeadline } from '../summary.ts'
 import { type DashboardPage, type StatusTone, wayBack } from './document.ts'
@@ -58,7 +59,7 @@ export const incidentPage = (input: IncidentPage): DashboardPage => {
     advice,
     hasFindings,
     heldOpen = null,
-  } = last.status === 'firing' ? describeOpen(input) : describeEnded(input)
+  } = last.status === 'firing' ? (describeOvertaken(input) ?? describeOpen(input)) : describeEnded(input)
   const title = `${word}: ${printable(answer)}`
   return {
     title,
@@ -71,6 +72,22 @@ export const incidentPage = (input: IncidentPage): DashboardPage => {
     ${hasFindings ? null : foundSection(worstOf(alerts))}
     ${watched === undefined ? null : changesSection(past)} ${messagesSection(alerts, watched !== undefined)}
     ${past && eventsSection(past, last.cluster)}`,
+  }
+}
+
+/** Only the next audit closes the incident of an audit, although a regular check may have seen its end. Null if none has. */
+const describeOvertaken = ({ alerts: [last], state, watched }: IncidentPage): Standing | null => {
+  const incident = state?.incidents.find((one) => one.last.incident === last.incident)
+  if (incident === undefined || watched?.cluster.report == null || last.run === null) return null
+  const audit = watched.cluster.others.find(({ run }) => run.profile === scheduleOf(incident))
+  if (audit === undefined || audit.gate.passed || withoutEnded(audit, watched.cluster.report) !== null)
+    return null
+  return {
+    word: 'Ended',
+    mark: { glyph: '\u2713', tone: 'good' },
+    answer: last.answer,
+    effect: `A later check shows that this has ended. The incident stays open until the next run of the profile ${audit.run.profile}.`,
+    advice: describeLeftovers(watched.summary),
   }
 }
 
