@@ -11,8 +11,6 @@ import { delimiter, join } from 'node:path'
 import { env, stdout } from 'node:process'
 import { setOutputs } from './outputs.mjs'
 
-/** The run has a deadline of its own (--timeout). */
-const limitMs = 1_800_000
 const usageError = 2
 const internalError = 70
 
@@ -136,6 +134,7 @@ const check = () => {
     console.error(`The inputs ${names.join(' and ')} select different commands. Use a step for each.`)
     return usageError
   }
+  // Each command has its own deadline, which `for`, `wait` and `timeout` can extend.
   const { status, error } = spawnSync(join(bin, 'restate-preflight'), args, {
     env: {
       ...env,
@@ -145,7 +144,6 @@ const check = () => {
       PATH: `${bin}${delimiter}${env.PATH ?? ''}`,
     },
     stdio: ['ignore', 'inherit', 'inherit'],
-    timeout: limitMs,
   })
   if (error !== undefined) console.error(`restate-preflight did not run: ${error.message}`)
   return status ?? internalError

@@ -1,4 +1,4 @@
-import { copyFile, readFile, writeFile } from 'node:fs/promises'
+import { copyFile, mkdtemp, readFile, writeFile } from 'node:fs/promises'
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { validateAction } from '@action-validator/core'
@@ -123,6 +123,22 @@ describe('the action', () => {
       select: 'health,consistency',
     })
     expect({ exitCode, verdict: outputs['verdict'] }).toEqual({ exitCode: 0, verdict: 'degraded' })
+  })
+
+  it('lets a command run for as long as it needs', async () => {
+    const cwd = await mkdtemp(fixture('fast-runner-'))
+    // On this runner, an hour passes in 4 ms for whatever limits a child process.
+    await writeFile(
+      join(cwd, 'fast.cjs'),
+      `const processes = require('node:child_process')
+      const { spawnSync } = processes
+      processes.spawnSync = (file, args, options) =>
+        spawnSync(file, args, { ...options, timeout: options?.timeout && Math.ceil(options.timeout / 1e6) })`,
+    )
+    const job = { cwd, env: { NODE_OPTIONS: '--require ./fast.cjs' } }
+    const inputs = { from: recorded('healthy'), timeout: '1h' }
+    const { exitCode, outputs } = await runAction(action, inputs, cwd, { done: installed, job })
+    expect({ exitCode, verdict: outputs['verdict'] }).toEqual({ exitCode: 0, verdict: 'ok' })
   })
 
   it.each([
