@@ -58,8 +58,8 @@ inputs:
     description: Whether the registration will use --breaking.
     default: 'false'
   force:
-    description: Whether the registration will use --force. If this is empty, new code at a known address is taken to be forced.
-    default: ''
+    description: Whether the registration will use --force.
+    default: 'false'
   replay-on:
     description: URL of a copy of the service, on which the open calls are replayed. With register, only those that are pinned to its address.
     default: ''

@@ -65,7 +65,6 @@ const switches = Object.entries({
   FORCE: 'force',
   RISK_EXECUTING_STEPS: 'risk-executing-steps',
 }).flatMap(([name, flag]) => (input(name) === 'true' ? [`--${flag}`] : []))
-if (input('FORCE') === 'false') switches.push('--no-force')
 
 /** With `register`, `replay-on` is a flag. Otherwise it selects a command. */
 const replayOn =

@@ -43,7 +43,8 @@ it.skipIf(skipped)('a custom rule reads a planned deployment as it is after the 
   const program = new URL('./planned-deployment.ts', import.meta.url)
   const { stdout } = await runInOwnNetwork(program, [binary(), fixture('')], hosts)
   const comparisons = JSON.parse(stdout) as readonly Comparison[]
-  expect(comparisons).toHaveLength(12)
+  expect(comparisons).toHaveLength(14)
+  expect(JSON.stringify(comparisons[2]?.planned)).toContain('--metadata=git.commit.sha=8f3b1c9e')
   for (const { line, planned, actual, printed } of comparisons) {
     // Restate chooses the time, and the ID of a new deployment.
     const chosen = {

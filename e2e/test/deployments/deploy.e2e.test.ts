@@ -145,7 +145,10 @@ describe('can-i register', () => {
 
   it('asks about a Lambda function', async () => {
     const arn = 'arn:aws:lambda:eu-west-1:000000000000:function:tax:7'
-    expect(await canI('register', arn)).toMatchObject({ exitCode: 0, notes: ['Adds the service Tax.'] })
+    expect(await canI('register', arn)).toMatchObject({
+      exitCode: 0,
+      notes: ['The size of the registry was not read. Only the nodes report it.', 'Adds the service Tax.'],
+    })
     await developer.admin('POST', '/deployments', { arn })
     expect(await canI('register', arn)).toMatchObject({ exitCode: 0, rule: 'already-registered' })
     expect(await canI('remove', 'deployment', arn)).toMatchObject({ exitCode: 5, rule: 'latest-deployment' })

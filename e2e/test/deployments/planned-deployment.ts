@@ -32,23 +32,29 @@ await writeFile(
 )
 
 /** The deployments in the finding of the rule, and all that was printed. */
-const readByRule = async (...args: readonly string[]): Promise<{ read: unknown; printed: string }> => {
+const readByRule = async (args: readonly string[], env = {}): Promise<{ read: unknown; printed: string }> => {
   const cloudUrl = `http://201k0.env.eu.restate.cloud:${new URL(adminUrl).port}`
   const words = [...args, '--admin-url', cloudUrl, '--config', config, '-o', 'json']
-  const { stdout, stderr } = await execa(command, words, { reject: false, env: { NO_PROXY: '*' } })
+  const { stdout, stderr } = await execa(command, words, { reject: false, env: { NO_PROXY: '*', ...env } })
   const [, text] = /read (\[.*?\]) in all/.exec(stdout) ?? []
   const read: unknown = text === undefined ? stdout + stderr : JSON.parse(JSON.parse(`"${text}"`) as string)
   return { read, printed: stdout + stderr }
 }
 
-const compare = async (line: string, registered = line): Promise<unknown> => {
-  const planned = await readByRule('can-i', 'register', ...line.split(' '))
-  // In GitHub Actions, the CLI would add metadata from the environment.
+const elsewhere = { GITHUB_SHA: '', GITHUB_REPOSITORY: '', GITHUB_RUN_ID: '' }
+const onGitHub = {
+  GITHUB_SHA: '8f3b1c9e5a7d2046b8e1f0c3d5a79b24c6e8f013',
+  GITHUB_REPOSITORY: 'acme/shop',
+  GITHUB_RUN_ID: '16583920471',
+}
+
+const compare = async (line: string, registered = line, env = elsewhere): Promise<unknown> => {
+  const planned = await readByRule(['can-i', 'register', ...line.split(' ')], env)
   await execa(restateBinary(), ['-y', 'deployments', 'register', ...registered.split(' ')], {
     extendEnv: false,
-    env: { RESTATE_ADMIN_URL: adminUrl, RESTATE_CLI_CONFIG_HOME: folder },
+    env: { RESTATE_ADMIN_URL: adminUrl, RESTATE_CLI_CONFIG_HOME: folder, ...env },
   })
-  const actual = await readByRule('check', 'own/reads')
+  const actual = await readByRule(['check', 'own/reads'])
   return { line, planned: planned.read, actual: actual.read, printed: planned.printed }
 }
 
@@ -58,6 +64,8 @@ console.log(
   JSON.stringify([
     await compare(uri),
     await compare(`${uri}/metadata --metadata release=3 --metadata b=x=y --metadata db=https://u:s3cr3t@db`),
+    await compare(`${uri}/github`, undefined, onGitHub),
+    await compare(`${uri}/own-commit --metadata git.commit.sha=own`, undefined, onGitHub),
     await compare(`${uri}/headers --extra-header X-Team=s3cr3t --extra-header authorization=s3cr3t`),
     await compare(`${uri}/query?key=s3cr3t --breaking`),
     await compare(`user:s3cr3t@${http1} --use-http1.1`),

@@ -227,7 +227,7 @@ it.each(['', '/v8'])(
     expect(await ask(uri)).toMatchObject({ exitCode: 0, rule: 'already-registered' })
     code = version({ added: nothing })
     expect(await ask(uri, '--no-force')).toMatchObject({ exitCode: 5, rule: 'change-ignored' })
-    expect(await ask(uri)).toMatchObject({ exitCode: 0, rule: 'nothing-breaks' })
+    expect(await ask(uri, '--force')).toMatchObject({ exitCode: 0, rule: 'nothing-breaks' })
     expect(await developer.sql('SELECT id FROM sys_deployment ORDER BY id')).toEqual(registered)
   },
 )
@@ -250,11 +250,9 @@ it('does not verify a release whose registration was ignored', async () => {
   }
   await developer.register(endpoint)
   next = () => after
+  expect(await ask(endpoint.uri)).toMatchObject({ exitCode: 5, rule: 'change-ignored' })
+  await developer.register(endpoint, { force: false })
   await expect(developer.call('Till/refund')).rejects.toThrow('404')
-  expect(await ask(endpoint.uri)).toMatchObject({
-    exitCode: 0,
-    because: expect.stringMatching(/^only if you register with --force/),
-  })
   expect(await verify()).toMatchObject({
     exitCode: 3,
     because: 'the endpoint differs from what Restate has registered: Till/refund is new',

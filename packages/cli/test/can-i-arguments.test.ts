@@ -4,7 +4,7 @@ import { askToRegister, askToRemove } from '../src/commands/can-i/deployment-que
 
 const questionIn = (line: string, flags: DeploymentFlags = {}, adminUrl: string | null = null) => {
   const [, question, name] = /^(register|remove deployment) ?(.+)?$/.exec(line) ?? []
-  return question === 'register' ? askToRegister(name, flags, adminUrl) : askToRemove(name, flags)
+  return question === 'register' ? askToRegister(name, flags, adminUrl, {}) : askToRemove(name, flags)
 }
 
 describe('the arguments of can-i', () => {
@@ -27,6 +27,21 @@ describe('the arguments of can-i', () => {
       isAddressPartial: true,
     })
     expect(JSON.stringify(question)).not.toContain('s3cr3t')
+  })
+
+  it("show custom checks the metadata that Restate's CLI adds on GitHub, which is not a change of its own", () => {
+    const env = { GITHUB_SHA: 'c0ffee', GITHUB_REPOSITORY: 'acme/shop', GITHUB_RUN_ID: '' }
+    const { question, reads } = askToRegister(
+      'http://cart',
+      { metadata: ['github.repository=own'] },
+      null,
+      env,
+    )
+    expect(question).toHaveProperty('options.flags', [
+      '--metadata=git.commit.sha=c0ffee',
+      '--metadata=github.repository=own',
+    ])
+    expect(reads).toHaveProperty('candidate.metadata', { 'github.repository': 'own' })
   })
 
   it('take the flags of restate deployments register', () => {

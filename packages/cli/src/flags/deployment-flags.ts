@@ -78,7 +78,7 @@ export const registerFlags = {
     helpGroup,
   }),
   force: Flags.boolean({
-    description: 'whether the registration will overwrite a deployment at the same address',
+    description: 'the registration will overwrite a deployment at the same address',
     allowNo: true,
     helpGroup,
   }),

@@ -15,7 +15,7 @@ export interface PlannedStep {
   readonly services: readonly string[]
   /** For `can-i register`, the URL or ARN without secrets. Missing for a manifest alone. */
   readonly address?: string
-  /** For `can-i register`, true with `--force` and false with `--no-force`. Missing if the question has neither. */
+  /** For `can-i register`, whether the question has `--force`. */
   readonly force?: boolean
   /** The version of Restate after an upgrade; null if it is not known. */
   readonly version: string | null

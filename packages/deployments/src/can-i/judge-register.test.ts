@@ -13,7 +13,7 @@ import { judgeRegister } from './judge-register.ts'
 import type { RegisterQuestion } from './register-situation.ts'
 
 const judge = (cluster: ClusterBuilder, accept: readonly string[] = [], address = 'http://cart:9080') =>
-  judgeRegister(cluster.build(), { step: 'register', address, accept, force: false })
+  judgeRegister(cluster.build(), { step: 'register', address, accept })
 
 const fresh = (...services: readonly ServiceContract[]): RegistrationOutcome => ({
   kind: 'new',
@@ -206,12 +206,12 @@ describe('the flags of the registration', () => {
     expect(ruleWith({ force: true }, cluster)).toBe(rule)
   })
 
-  it('take new code at a known address to be forced if they do not say, but not a new header', () => {
-    const otherCode = registering(known(manifestOf(withoutExpire)))
-    expect([ruleWith({}, otherCode), ruleWith({}, registering(rotated))]).toEqual([
-      'nothing-breaks',
-      'change-ignored',
-    ])
+  it('are needed for Restate to take new code at a known address, and to reset its settings', () => {
+    expect(judge(registering(known(manifestOf(withoutExpire)), isPrivate))).toMatchObject({
+      answer: 'no',
+      blockers: [{ rule: 'change-ignored' }],
+      nextSteps: [{ text: expect.stringContaining('ask and register with --force') as string }, {}],
+    })
   })
 
   it('--breaking allows another type, unless calls need the old one', () => {

@@ -13,6 +13,7 @@ import {
   registerSituation,
   type RegisterSituation,
 } from './register-situation.ts'
+import { noteUnreadSize } from './registry-size.ts'
 import {
   applyAllRules,
   type Consent,
@@ -40,14 +41,13 @@ export const judgeRegister = (snapshot: Snapshot, question: RegisterQuestion): D
   const isCompared = situation.outcome !== undefined && situation.outcome.kind !== 'refused'
   return {
     ...ruling,
-    ...(ruling.answer === 'yes' &&
-      needsForce(situation) && { because: `only if you register with --force. Then ${ruling.because}` }),
     deployment: { id: situation.known?.id ?? null, address },
     notes: [
       ...(isCompared ? needless.map((name) => `--accept ${name} matches no consequence.`) : []),
       ...replayNotes(situation),
       ...(ruling.answer === 'yes' ? failingNotes(situation) : []),
       ...limitNotes(situation),
+      ...(ruling.answer === 'yes' ? noteUnreadSize(situation) : []),
       ...takenNotes(situation),
       ...situation.checks.notes,
       ...situation.custom.notes,
@@ -60,10 +60,6 @@ export const judgeRegister = (snapshot: Snapshot, question: RegisterQuestion): D
     unused: null,
   }
 }
-
-/** A question without a flag is answered for a forced registration. */
-const needsForce = ({ known, question }: RegisterSituation): boolean =>
-  known !== undefined && known.signsOfOtherCode.length > 0 && question.force === undefined
 
 const consentOf = (situation: RegisterSituation): Consent => {
   const { known, outcome, services, usedWithinMs } = situation
@@ -160,22 +156,17 @@ const limitNotes = ({ outcome, known, question, sdk }: RegisterSituation): reado
   const isSame = known.signsOfOtherCode.length === 0
   return [
     ...(force ? [`Overwrites ${known.id}.`] : []),
-    ...(!isSame && question.force === undefined
-      ? [
-          `The code has changed since it was registered as ${known.id}. Restate only notices this with --force. If you register without it, ask with --no-force.`,
-        ]
-      : []),
     ...(isSame && !isImmutable && known.pinned.length === 0
       ? ['The manifest is unchanged, but the code can still differ.']
       : []),
-    ...(isSame && !force ? forceNotes(outcome, sdk) : []),
+    ...(force ? [] : forceNotes(outcome, sdk)),
     ...(outcome?.kind === 'known' && outcome.isReached === true
       ? []
       : ['Restate does not contact a known address, so it is not known whether it can reach this one.']),
   ]
 }
 
-/** What a registration that changes nothing would do if it were forced. */
+/** What a registration that Restate ignores would do if it were forced. */
 const forceNotes = (outcome: RegisterSituation['outcome'], sdk: Sdk): readonly string[] => {
   if (outcome?.kind !== 'known' || 'unread' in outcome.manifest)
     return ['With --force, Restate would reset what was set on the server.']

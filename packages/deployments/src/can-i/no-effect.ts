@@ -25,10 +25,7 @@ export const rollbackHasNoEffect = ({ known, question }: RegisterSituation): rea
   ]
 }
 
-/**
- * Without `--force`, Restate reports success for a known address, and stores nothing. Pipelines that force their registrations ask without
- * a flag too, so new code only counts as ignored with `--no-force`.
- */
+/** Without `--force`, Restate reports success for a known address, and stores nothing. */
 export const changeIgnored = (situation: RegisterSituation): readonly Objection[] => {
   const { known, question, snapshot } = situation
   if (known === undefined || question.force === true) return []
@@ -53,7 +50,7 @@ export const changeIgnored = (situation: RegisterSituation): readonly Objection[
   }
   return [
     ...(ignored.length > 0 ? [ofOptions] : []),
-    ...(question.force === false && signsOfOtherCode.length > 0 && superseded.length === 0 ? [ofCode] : []),
+    ...(signsOfOtherCode.length > 0 && superseded.length === 0 ? [ofCode] : []),
   ]
 }
 

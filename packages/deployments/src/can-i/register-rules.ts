@@ -156,10 +156,10 @@ const handlerMayBeNeeded: Objections = ({ services, removed, open, uses, waiting
       }))
   })
 
-const callsKilled: Objections = ({ services }) => services.flatMap(killedCalls)
+const callsKilled: Objections = ({ services, isIgnored }) => (isIgnored ? [] : services.flatMap(killedCalls))
 
-const settingReset: Objections = ({ services, sdk }) =>
-  services.flatMap((service) => lostSettings(service, sdk))
+const settingReset: Objections = ({ services, sdk, isIgnored }) =>
+  isIgnored ? [] : services.flatMap((service) => lostSettings(service, sdk))
 
 const manifestUnread: Objections = ({ known }) =>
   known === undefined || known.unread === null

@@ -30,7 +30,7 @@ export interface RegisterQuestion extends CustomChecks {
   readonly accept: readonly string[]
   /** How long ago a call can have been made to count as use, in milliseconds. Default: one day, for which Restate retains calls. */
   readonly usedWithinMs?: number | undefined
-  /** The flags of the registration that change what Restate does with it. `force` implies `breaking`. Without it, new code is taken to be forced. */
+  /** The flags of the registration that change what Restate does with it. `force` implies `breaking`. */
   readonly force?: boolean | undefined
   readonly breaking?: boolean | undefined
   /** Whether the manifest comes from a file or a copy, and not from whatever runs at a known address. */
@@ -53,6 +53,8 @@ export interface RegisterSituation {
   readonly latest: Registration['latest']
   /** Set if the address is already registered. */
   readonly known: Known | undefined
+  /** Whether Restate would store nothing, because it knows the address and is not forced. Calls still reach the code that runs there. */
+  readonly isIgnored: boolean
   /** The services that change, with their latest and their new revision. */
   readonly services: readonly Pair<ServiceContract>[]
   /** The handlers that the new code does not have, for example `Cart/expire`. */
@@ -85,7 +87,8 @@ export const registerSituation = (snapshot: Snapshot, question: RegisterQuestion
   const open = valueOf(snapshot, facts.invocations)?.open ?? []
   const known = outcome?.kind === 'known' ? knownOf(outcome, latest, open, question) : undefined
   const manifest = manifestOf(outcome)
-  const isUnchanged = manifest === undefined || (known?.signsOfOtherCode.length === 0 && !force)
+  const isIgnored = known !== undefined && !force
+  const isUnchanged = manifest === undefined || (isIgnored && known.signsOfOtherCode.length === 0)
   // A service that a new deployment lacks stays on its old one. At a known address, its code is gone.
   const services = pairsOf<ServiceContract & { readonly deployment?: string }>(
     isUnchanged ? [] : latest,
@@ -97,9 +100,10 @@ export const registerSituation = (snapshot: Snapshot, question: RegisterQuestion
   const callerSdks = new Map(latest.map(({ name, deployment }) => [name, sdkOf(headers.get(deployment))]))
   const sdkHeader = manifest?.sdk ?? headers.get(services[0]?.before?.deployment ?? known?.id ?? '') ?? null
   const sdk = sdkOf(sdkHeader)
-  const after = isUnchanged
-    ? undefined
-    : registryAfter(snapshot, { manifest, services, id: known?.id, address: question.address, options })
+  const after =
+    isUnchanged || isIgnored
+      ? undefined
+      : registryAfter(snapshot, { manifest, services, id: known?.id, address: question.address, options })
   const names = manifest?.services.map(({ name }) => name) ?? []
   return {
     snapshot,
@@ -110,6 +114,7 @@ export const registerSituation = (snapshot: Snapshot, question: RegisterQuestion
     sdkHeader,
     latest,
     known,
+    isIgnored,
     services,
     removed: new Set(
       services.flatMap(handlerPairs).flatMap(({ name, after }) => (after === undefined ? name : [])),
@@ -134,7 +139,7 @@ export const registerSituation = (snapshot: Snapshot, question: RegisterQuestion
       nodes: [],
       services: names,
       ...(question.address !== null && { address: question.address }),
-      ...(question.force !== undefined && { force: question.force }),
+      force,
       version: null,
     }),
     checks: runCustomChecks(question, snapshot, after, new Set(services.map(({ name }) => name))),

@@ -51,7 +51,16 @@ it.each<[string, ClusterBuilder, string]>([
     step: 'register',
     address: 'http://cart:9080',
     accept: [],
-    force: false,
   })
   expect(`${answer} ${rule}`).toBe(expected)
+})
+
+it('says with a yes if the size was not read', () => {
+  const isNoted = (cluster: ClusterBuilder): boolean =>
+    judgeRegister(cluster.build(), { step: 'register', address: 'http://cart:9080', accept: [] }).notes.some(
+      (note) => note.startsWith('The size of the registry was not read.'),
+    )
+  expect(isNoted(withRegistry(1_000).lose(facts.stored, 'schema_registry'))).toBe(true)
+  expect(isNoted(withRegistry(1_000))).toBe(false)
+  expect(isNoted(withRegistry(1_000).set(facts.stored, null, 'schema_registry'))).toBe(false)
 })

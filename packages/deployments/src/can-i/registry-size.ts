@@ -37,3 +37,9 @@ export const registryFull = ({ snapshot, manifest, known }: RegisterSituation): 
     },
   ]
 }
+
+/** A yes does not cover the room in the registry if its size is not known. */
+export const noteUnreadSize = ({ snapshot, known }: RegisterSituation): readonly string[] =>
+  known === undefined && valueOf(snapshot, facts.stored, 'schema_registry') === undefined
+    ? ['The size of the registry was not read. Only the nodes report it.']
+    : []

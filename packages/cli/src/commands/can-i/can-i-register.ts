@@ -27,7 +27,7 @@ export default class CanIRegister extends PreflightCommand {
     const { askToRegister } = await import('./deployment-question.ts')
     const { answerAboutDeployment } = await import('./answer-about-deployment.ts')
     await answerAboutDeployment(
-      askToRegister(args.deployment, flags, settings.adminUrl),
+      askToRegister(args.deployment, flags, settings.adminUrl, process.env),
       flags,
       settings,
       loaded,

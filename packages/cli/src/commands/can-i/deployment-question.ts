@@ -67,6 +67,7 @@ export const askToRegister = (
   name: string | undefined,
   flags: DeploymentFlags,
   adminUrl: string | null,
+  env: NodeJS.ProcessEnv,
 ): QuestionWithReads => {
   const accept = acceptedIn(flags.accept ?? [])
   const candidate = name === undefined ? undefined : candidateOf(name, flags, adminUrl)
@@ -75,7 +76,10 @@ export const askToRegister = (
   const question = {
     step: 'register',
     address: candidate?.shown ?? null,
-    options: candidate && predictOptions(candidate),
+    // These values differ in each job, so at a known address they do not count as a change that Restate would ignore.
+    options:
+      candidate &&
+      predictOptions({ ...candidate, metadata: { ...inferMetadata(env), ...candidate.metadata } }),
     accept,
     usedWithinMs,
     isManifestGiven: manifest !== undefined,
@@ -145,6 +149,16 @@ const idTokenOf = (flags: DeploymentFlags): Candidate['idToken'] => {
     ? undefined
     : { audience, serviceAccount }
 }
+
+/** The metadata that Restate's CLI adds in GitHub Actions. */
+const inferMetadata = (env: NodeJS.ProcessEnv): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    Object.entries({
+      'git.commit.sha': env['GITHUB_SHA'],
+      'github.repository': env['GITHUB_REPOSITORY'],
+      'github.actions.run.id': env['GITHUB_RUN_ID'],
+    }).flatMap(([name, value = '']) => (value === '' ? [] : [[name, value]])),
+  )
 
 const metadataIn = (text: string): readonly [string, string] => {
   const [, name, value = ''] = /^([^=]*)=(.*)$/s.exec(text) ?? []
