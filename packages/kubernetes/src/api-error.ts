@@ -1,15 +1,19 @@
 import { type ErrorCode, PreflightError } from '@restate-preflight/core'
-import { maskText } from '@restate-preflight/core/host'
+import { askedPauseMs, maskText } from '@restate-preflight/core/host'
 import { type ApiRequest, permissionOf } from './api-request.ts'
 
 /** The API of Kubernetes answered with an error. */
 export class ApiError extends PreflightError {
   /** The HTTP status, for example 404 if the object does not exist, or 409 if it has changed. */
   readonly status: number
+  /** After how many milliseconds the request can be repeated; null if the response does not say that. */
+  readonly pauseMs: number | null
 
-  constructor(request: ApiRequest, status: number, body: string) {
+  constructor(request: ApiRequest, status: number, body: string, retryAfter?: string) {
     super(...described(request, status, reasonIn(body) ?? `HTTP ${status}`))
     this.status = status
+    const isBusy = (status === 429 || status >= 500) && retryAfter !== undefined
+    this.pauseMs = isBusy ? askedPauseMs(retryAfter, Date.now()) : null
   }
 }
 

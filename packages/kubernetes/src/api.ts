@@ -7,6 +7,7 @@ import { ApiError } from './api-error.ts'
 import { type ApiRequest, methods, pathOf } from './api-request.ts'
 import { type Credentials, type Environment, loadCredentials } from './kubeconfig.ts'
 import { distrustLogin, hasTerminal, logIn, type LoginProgram } from './login.ts'
+import { retryWhileBusy } from './retry-after.ts'
 
 /** The API of one Kubernetes cluster. It keeps no connection open. */
 export interface KubernetesApi extends Credentials {
@@ -17,7 +18,7 @@ export interface KubernetesApi extends Credentials {
   request<T>(request: ApiRequest): Promise<T>
   /** In a terminal, waits until the user has answered the login program, so that no request times out. Requests report a failure. */
   promptForLogin(): Promise<void>
-  /** How long a request may take, in milliseconds. */
+  /** How long each attempt of a request may take, in milliseconds. */
   readonly timeoutMs: number
 }
 
@@ -43,7 +44,8 @@ export const openKubernetes = (options: KubernetesOptions = {}): KubernetesApi =
   const api: KubernetesApi = {
     ...credentials,
     timeoutMs,
-    request: async <T>(request: ApiRequest) => (await send(api, request)) as T,
+    request: async <T>(request: ApiRequest) =>
+      (await retryWhileBusy(() => send(api, request), request.signal)) as T,
     promptForLogin: async () => {
       if (loginProgram !== undefined && hasTerminal())
         await logIn(loginProgram, timeoutMs).catch(() => undefined)
@@ -57,13 +59,14 @@ export const openKubernetes = (options: KubernetesOptions = {}): KubernetesApi =
  * @throws PreflightError RP2502.
  */
 export const connectionTo = async (
-  { config, loginProgram, timeoutMs }: KubernetesApi,
+  { config, loginProgram, impersonation, timeoutMs }: KubernetesApi,
   signal: AbortSignal,
 ): Promise<{ readonly server: string; readonly options: RequestOptions }> => {
   const options: RequestOptions = {}
   const apply = async (): Promise<void> => {
     if (loginProgram !== undefined) Object.assign(options, await optionsFrom(loginProgram, timeoutMs))
     await config.applyToHTTPSOptions(options)
+    options.headers = { ...(options.headers as OutgoingHttpHeaders), ...impersonation }
   }
   await Promise.race([apply(), rejectOnAbort(signal)]).catch((cause: unknown) => {
     throw new PreflightError('RP2502', `Cannot log in to Kubernetes: ${reasonOf(cause)}.`, { cause })
@@ -104,7 +107,7 @@ const send = async (api: KubernetesApi, request: ApiRequest): Promise<unknown> =
     const body = await text(response)
     for (const warning of response.headersDistinct['warning'] ?? []) request.onWarning?.(warning)
     if (statusCode === 401 && api.loginProgram !== undefined) distrustLogin(api.loginProgram)
-    if (statusCode >= 300) throw new ApiError(request, statusCode, body)
+    if (statusCode >= 300) throw new ApiError(request, statusCode, body, response.headers['retry-after'])
     return JSON.parse(body)
   } catch (cause) {
     if (cause instanceof ApiError) throw cause

@@ -4,6 +4,7 @@ import { delimiter, dirname, join, resolve } from 'node:path'
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js'
 import { PreflightError } from '@restate-preflight/core'
 import { messageOf } from '@restate-preflight/core/host'
+import { buildImpersonation, describeCluster, type Entries, readEntries } from './kubeconfig-fields.ts'
 import type { LoginProgram } from './login.ts'
 
 /** Where the API of Kubernetes is, and how to log in. */
@@ -13,6 +14,8 @@ export interface Credentials {
   readonly context: string | null
   /** The login program of the user, which `config` then lacks. */
   readonly loginProgram?: LoginProgram | undefined
+  /** The headers with which the user acts as another one. */
+  readonly impersonation?: Readonly<Record<string, string[]>>
 }
 
 /** The variables of the environment. */
@@ -29,7 +32,7 @@ export const loadCredentials = (context: string | undefined, env: Environment): 
   const named = (env['KUBECONFIG'] ?? '').split(delimiter).filter((file) => file !== '')
   const candidates = named.length > 0 ? named : [join(env['HOME'] ?? homedir(), '.kube', 'config')]
   const files = candidates.filter((file) => existsSync(file))
-  if (files.length > 0) return inContext(merged(files.map(readKubeconfig)), context)
+  if (files.length > 0) return inContext(merged(files.map(readKubeconfig)), files.map(readEntries), context)
   const usesAccount = named.length === 0 && context === undefined && 'KUBERNETES_SERVICE_HOST' in env
   if (!usesAccount || !existsSync(accountToken))
     throw new PreflightError('RP1060', `No kubeconfig found at ${candidates.join(', ')}.`)
@@ -68,7 +71,11 @@ const merged = (configs: readonly KubeConfig[]): KubeConfig => {
   return config
 }
 
-const inContext = (config: KubeConfig, wanted: string | undefined): Credentials => {
+const inContext = (
+  config: KubeConfig,
+  files: readonly Entries[],
+  wanted: string | undefined,
+): Credentials => {
   const context = wanted ?? config.currentContext
   if (config.getContextObject(context) === null) {
     const known = [...new Set(config.contexts.map(({ name }) => name))].join(', ') || 'none'
@@ -86,7 +93,15 @@ const inContext = (config: KubeConfig, wanted: string | undefined): Credentials 
     config.users = []
   }
   const user = config.getCurrentUser()
-  if (user?.exec == null) return { config, context }
-  config.users = [{ ...user, exec: undefined }]
-  return { config, context, loginProgram: user.exec as LoginProgram }
+  const program = user?.exec as LoginProgram | null | undefined
+  try {
+    const impersonation = buildImpersonation(files, config.getContextObject(context)?.user)
+    if (user === null || program == null) return { config, context, impersonation }
+    config.users = [{ ...user, exec: undefined }]
+    const info = program.provideClusterInfo === true && { cluster: describeCluster(files, cluster) }
+    return { config, context, impersonation, loginProgram: { ...program, ...info } }
+  } catch (cause) {
+    const message = `The context "${context}" of the kubeconfig is invalid: ${messageOf(cause)}.`
+    throw new PreflightError('RP1061', message, { cause })
+  }
 }

@@ -14,6 +14,9 @@ export interface LoginProgram {
   readonly apiVersion?: string
   readonly interactiveMode?: 'Never' | 'IfAvailable' | 'Always'
   readonly installHint?: string
+  readonly provideClusterInfo?: boolean
+  /** Added for `provideClusterInfo`. The same program then has another login for each cluster. */
+  readonly cluster?: object
 }
 
 const statusSchema = z.object({
@@ -61,7 +64,7 @@ export const distrustLogin = (program: LoginProgram): void => {
 }
 
 const run = async (program: LoginProgram, timeoutMs: number): Promise<Login> => {
-  const { command, args, env, apiVersion, interactiveMode, installHint = '' } = program
+  const { command, args, env, apiVersion, interactiveMode, installHint = '', cluster } = program
   const interactive = isatty(0) && interactiveMode !== 'Never'
   if (interactiveMode === 'Always' && !interactive)
     throw new Error(`the login program ${command} needs a terminal`)
@@ -70,7 +73,11 @@ const run = async (program: LoginProgram, timeoutMs: number): Promise<Login> => 
     env: {
       ...process.env,
       ...Object.fromEntries(env?.map(({ name, value }) => [name, value]) ?? []),
-      KUBERNETES_EXEC_INFO: JSON.stringify({ apiVersion, kind: 'ExecCredential', spec: { interactive } }),
+      KUBERNETES_EXEC_INFO: JSON.stringify({
+        apiVersion,
+        kind: 'ExecCredential',
+        spec: { cluster, interactive },
+      }),
     },
     stdio: [interactive ? 'inherit' : 'ignore', 'pipe', isatty(2) ? 'inherit' : 'pipe'],
     signal,

@@ -6,6 +6,7 @@ import WebSocket from 'ws'
 import { ApiError } from '../api-error.ts'
 import { type ApiRequest, pathOf } from '../api-request.ts'
 import { connectionTo, type KubernetesApi } from '../api.ts'
+import { retryWhileBusy } from '../retry-after.ts'
 
 /** A port of a pod. */
 export interface PodPort {
@@ -31,7 +32,10 @@ const channels = { data: 0, error: 1 }
  * Opens a tunnel. `PortForward` of the client cannot be cancelled, and drops the response that names a missing permission.
  * @throws PreflightError RP2502, an {@link ApiError}, or an error of the connection.
  */
-export const openTunnel = async (api: KubernetesApi, to: PodPort, signal: AbortSignal): Promise<Tunnel> => {
+export const openTunnel = (api: KubernetesApi, to: PodPort, signal: AbortSignal): Promise<Tunnel> =>
+  retryWhileBusy(() => requestTunnel(api, to, signal), signal)
+
+const requestTunnel = async (api: KubernetesApi, to: PodPort, signal: AbortSignal): Promise<Tunnel> => {
   const request: ApiRequest = {
     verb: 'get',
     resource: 'pods/portforward',
@@ -45,7 +49,11 @@ export const openTunnel = async (api: KubernetesApi, to: PodPort, signal: AbortS
   const tunnel = tunnelIn(webSocket)
   const refused = new Promise<never>((_, reject) =>
     webSocket.once('unexpected-response', (_request, response: IncomingMessage) => {
-      text(response).then((body) => reject(new ApiError(request, response.statusCode ?? 0, body)), reject)
+      const { statusCode = 0, headers } = response
+      text(response).then(
+        (body) => reject(new ApiError(request, statusCode, body, headers['retry-after'])),
+        reject,
+      )
     }),
   )
   try {
