@@ -292,6 +292,8 @@ describe.skipIf(noKubernetes !== undefined)('two guards behind the API server of
 
   it('let a pod go that has ended, is lost, hangs or is cleaned up, while the cluster is down', async () => {
     await Promise.all([restate.hang('restate-1'), restate.hang('restate-2')])
+    for (const answer of await Promise.all([dryRun(1), dryRun(2)]))
+      expect(answer).toMatch(/Yes: the node at http:\S+ hangs: /)
     const conditions = (...pairs: readonly (readonly [string, string, string?])[]) => ({
       conditions: pairs.map(([type, status, reason]) => ({ type, status, reason })),
     })
@@ -311,8 +313,8 @@ describe.skipIf(noKubernetes !== undefined)('two guards behind the API server of
       expect(await dryRun(0)).toContain(`Yes: ${answer}.`)
     }
     expect(restate.asked()).toEqual(asked)
-    for (const answer of await Promise.all([dryRun(1), dryRun(2)]))
-      expect(answer).toMatch(/Yes: the node at http:\S+ hangs: /)
+    // Each pod that still runs accepts connections and does not answer, as behind a broken proxy.
+    await expect(dryRun(1)).rejects.toThrow(/Unknown: .* no answer from any node\..*allow-stop=true/)
     await restate.run([
       { do: 'resume', node: 'restate-1' },
       { do: 'resume', node: 'restate-2' },

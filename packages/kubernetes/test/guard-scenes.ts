@@ -9,6 +9,7 @@ import type { Change } from '../src/guard/change.ts'
 import type { Guard, GuardSettings, NodeReply } from '../src/guard/guard.ts'
 import { judge, type VerdictWithObjects } from '../src/guard/judge.ts'
 import type { Objects } from '../src/guard/objects.ts'
+import { fabricAddressOf } from '../src/guard/pod-nodes.ts'
 import { emptyState, type PodEntry } from '../src/guard/state.ts'
 import type { RestatePod } from '../src/restate-pods.ts'
 import { nowMs, pod, podWithImage, settings, statefulSet, statefulSetWithImage } from './guard-objects.ts'
@@ -37,8 +38,10 @@ export interface Scene extends Partial<Objects> {
   readonly source?: Awaited<ReturnType<Guard['openCluster']>>
   readonly approvals?: readonly PodEntry[]
   readonly settings?: Partial<GuardSettings>
-  /** What the node of the pod replies when it is asked alone. The last reply repeats. */
+  /** What the node of restate-0 replies when it is asked alone. The last reply repeats. */
   readonly replies?: readonly (NodeReply | Promise<NodeReply>)[]
+  /** What the nodes of the other pods reply, by ordinal. By default, they answer. */
+  readonly otherReplies?: Readonly<Record<number, NodeReply | Promise<NodeReply>>>
   readonly signal?: AbortSignal
 }
 
@@ -50,7 +53,11 @@ export const guardIn = ({ restate = cluster(), ...scene }: Scene): Omit<Guard, '
   return {
     settings: { ...settings, ...scene.settings },
     openCluster: async () => scene.source ?? source,
-    askNode: async () => (replies.length > 1 ? replies.shift() : replies[0]) ?? { hasJoined: true },
+    askNode: async (address) => {
+      const other = [1, 2].find((ordinal) => address === fabricAddressOf(pod(ordinal)))
+      if (other !== undefined) return scene.otherReplies?.[other] ?? { hasJoined: true }
+      return (replies.length > 1 ? replies.shift() : replies[0]) ?? { hasJoined: true }
+    },
     checks: scene.checks ?? [],
     tool: { name: 'restate-preflight', version: '0.0.0' },
     clock: { now: () => clockMs, random: () => 0, sleep: async (ms: number) => void (clockMs += ms) },

@@ -1,6 +1,4 @@
-import { facts, type Snapshot } from '@restate-preflight/core'
 import { isBefore, minorOf } from '@restate-preflight/core/helpers'
-import { factOf, storedCalls } from '@restate-preflight/core/host'
 import { nodeOf } from './pod-nodes.ts'
 import type { WithNodes } from './question.ts'
 import { getsTemplate } from './stateful-set.ts'
@@ -28,18 +26,6 @@ export const upgradeBegunBy = (seen: WithNodes): string | undefined => {
     ({ isRegistered, version }) => !isRegistered || isBefore(version, to),
   )
   return countsLikeRestate && isFirst ? to : undefined
-}
-
-/** What a yes to an upgrade leaves out, as sentences. Calls are only counted if the new version may end some. */
-export const unjudgedIn = (snapshot: Snapshot, to: string): readonly string[] => {
-  const deployments = factOf(snapshot, facts.deployments)
-  const calls = storedCalls.id in snapshot.facts ? factOf(snapshot, storedCalls) : undefined
-  const unread = [deployments, calls].find((fact) => fact?.status === 'unavailable')
-  if (unread === undefined) return []
-  const judged = unread === deployments ? 'the versions' : 'the versions and the deployments'
-  return [
-    `Only ${judged} were judged, so the upgrade to ${to} may end or reject calls. The Admin API could not be read: ${unread.error.message.replace(/\.$/, '')} (${unread.error.code}).`,
-  ]
 }
 
 interface Image {

@@ -1,12 +1,12 @@
 import { PreflightError } from '@restate-preflight/core'
 import { membersIn } from '@restate-preflight/core/host'
 import type { SnapshotSource } from '@restate-preflight/engine'
-import { canI, readMembership } from '@restate-preflight/maintenance'
+import { canI, findUnreadCalls, readMembership } from '@restate-preflight/maintenance'
 import type { RestatePod } from '../restate-pods.ts'
 import { isJustApproved } from './approvals.ts'
 import type { Change } from './change.ts'
 import type { Guard } from './guard.ts'
-import { unjudgedIn, upgradeBegunBy } from './image.ts'
+import { upgradeBegunBy } from './image.ts'
 import type { Objects } from './objects.ts'
 import { fabricAddressesOf } from './pod-nodes.ts'
 import { acceptedIn, isRemoval, questionFor, type WithNodes } from './question.ts'
@@ -23,7 +23,7 @@ import { silentNodesIn } from './silent-nodes.ts'
 import type { State } from './state.ts'
 import { isOperated } from './stateful-set.ts'
 import { allowed, type GuardVerdict, withOverrides } from './verdict.ts'
-import { whyNotWorking } from './voluntary.ts'
+import { findFault, type NodeFault } from './voluntary.ts'
 
 /** A verdict, with the weak members if it has measured the nodes. */
 type MeasuredVerdict = GuardVerdict & Pick<State, 'weakMembers'>
@@ -52,7 +52,7 @@ export const judge = async (
   if (early !== null) return { ...early, objects: null }
   const objects = await reading
   const seen = { ...objects, change, settings: guard.settings }
-  const verdict = firstVerdict(objectRules, seen) ?? (await askRestate(guard, seen, signal))
+  const verdict = firstVerdict(objectRules, { ...seen, fault }) ?? (await askRestate(guard, seen, signal))
   const wanted = change.operation === 'scale-down' ? change.after : objects.statefulSet
   const held = isRemoval(change, objects)
     ? { replicas: wanted?.spec?.replicas, isOperated: isOperated(wanted) }
@@ -69,8 +69,8 @@ const askUnlessApproved = (
   pod: RestatePod,
   reading: Promise<Objects>,
   signal: AbortSignal,
-): Promise<string | null> => {
-  const asking = whyNotWorking(guard, pod, signal)
+): Promise<NodeFault | null> => {
+  const asking = findFault(guard, pod, async () => (await reading).pods, signal)
   const unlessApproved = ({ state, readAtMs }: Objects) =>
     isJustApproved(pod, state, readAtMs) ? null : asking
   return Promise.race([asking, reading.then(unlessApproved, () => asking)])
@@ -116,9 +116,14 @@ const askCanI = async (
     accepted: acceptedIn(seen),
     weakMembers: seen.state.weakMembers,
   })
-  const unjudged = to === undefined ? [] : unjudgedIn(snapshot, to)
-  const verdict = firstVerdict(answerRules, { ...seen, question, report }) ?? {
-    ...allowed('safe', report.because, ...unjudged, ...caveats),
+  const unreadCalls = to === undefined ? null : (findUnreadCalls(snapshot, to)?.because ?? null)
+  const verdict = firstVerdict(answerRules, { ...seen, question, report, unreadCalls }) ?? {
+    ...allowed(
+      'safe',
+      report.because,
+      ...(unreadCalls === null ? [] : [`Accepted: ${unreadCalls.replace(/\.$/, '')}.`]),
+      ...caveats,
+    ),
     ...(report.wouldNotStart && { isWarning: true }),
     rule: 'can-i',
   }

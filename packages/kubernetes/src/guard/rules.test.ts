@@ -63,6 +63,7 @@ const withOldCall = (scene: Scene): Scene => ({
     unmigrated: { total: 1, largest: 1 },
   }),
 })
+const brokenProxy = { replies: [hangs], otherReplies: { 1: hangs, 2: hangs } }
 const table: readonly (readonly [title: string, Scene, verdict: string])[] = [
   ['an eviction in a healthy cluster', {}, 'safe by can-i'],
   ['a deletion in a healthy cluster', { change: remove() }, 'safe by can-i'],
@@ -128,6 +129,28 @@ const table: readonly (readonly [title: string, Scene, verdict: string])[] = [
     'anyway by machine-lost',
   ],
   ['its node hangs', { replies: [hangs], restate: degraded }, 'anyway by not-working'],
+  [
+    'its node hangs, a second one is still asked, and the third answers',
+    { replies: [hangs], otherReplies: { 1: new Promise(() => undefined) } },
+    'anyway by not-working',
+  ],
+  ['all nodes seem to hang, as behind a broken proxy', brokenProxy, 'denied by nodes-unread'],
+  ['the only node seems to hang', { ...alone, replies: [hangs] }, 'denied by nodes-unread'],
+  [
+    'all nodes hang, and the kubelet agrees',
+    { ...brokenProxy, change: evict({ ...pod(0), ready: false }) },
+    'anyway by not-working',
+  ],
+  [
+    'all nodes seem to hang, and the pod has the override',
+    { ...brokenProxy, change: evict(pod(0, allowStop('true'))) },
+    'anyway by override',
+  ],
+  [
+    'all nodes seem to hang in a deleted namespace',
+    { ...brokenProxy, isNamespaceDeleted: true },
+    'exempt by cleanup',
+  ],
   [
     'the pod is only not Ready',
     { change: evict({ ...pod(0), ready: false }), restate: degraded },

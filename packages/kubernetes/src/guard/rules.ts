@@ -6,6 +6,7 @@ import { isJustApproved } from './approvals.ts'
 import { exhaustedBudget } from './budget.ts'
 import type { Change } from './change.ts'
 import { annotations } from './guard.ts'
+import { upgradeBegunBy } from './image.ts'
 import { nodeOf, podNamesIn } from './pod-nodes.ts'
 import {
   acceptedIn,
@@ -18,7 +19,7 @@ import {
 } from './question.ts'
 import { hasLostOwner, ordinalOf } from './stateful-set.ts'
 import { allowed, choose, denied, deniedBy, type RuleResult } from './verdict.ts'
-import { whyCleanedUp } from './voluntary.ts'
+import { type NodeFault, whyCleanedUp } from './voluntary.ts'
 
 export interface GuardRule<Seen> {
   readonly name: string
@@ -33,6 +34,8 @@ export type WithObjects = Omit<WithNodes, 'membership'>
 export interface WithAnswer extends WithNodes {
   readonly question: GuardQuestion
   readonly report: CanIReport
+  /** Why it is not known whether the upgrade that the pod begins would end calls; null if it is known. */
+  readonly unreadCalls: string | null
 }
 
 /** The rules that need only the changed object, and so also work if nothing else can be read. */
@@ -72,13 +75,16 @@ export const changeRules: readonly GuardRule<Change>[] = [
   },
 ]
 
-/** The rules that need the node of the pod, and no other. They get the reason why it does not work. */
-export const ownNodeRules: readonly GuardRule<string | null>[] = [
-  { name: 'not-working', judge: (because) => (because === null ? null : allowed('anyway', because)) },
+/** The rules that need the node of the pod, and no read of the cluster. */
+export const ownNodeRules: readonly GuardRule<NodeFault | null>[] = [
+  {
+    name: 'not-working',
+    judge: (fault) => (fault?.isConfirmed === true ? allowed('anyway', fault.because) : null),
+  },
 ]
 
 /** The rules that need other objects of Kubernetes. */
-export const objectRules: readonly GuardRule<WithObjects>[] = [
+export const objectRules: readonly GuardRule<WithObjects & { readonly fault: NodeFault | null }>[] = [
   {
     name: 'cleanup',
     judge: ({ change, isNamespaceDeleted, statefulSet }) => {
@@ -107,6 +113,17 @@ export const objectRules: readonly GuardRule<WithObjects>[] = [
       pods.some(({ running }) => running)
         ? null
         : denied('unknown', 'Restate runs in no pod, so the cluster cannot be read'),
+  },
+  {
+    name: 'nodes-unread',
+    judge: ({ fault }) =>
+      fault === null
+        ? null
+        : denied(
+            'unknown',
+            `the pod is ready, and the guard gets no answer from any node. It seems that ${fault.because}`,
+            "Check the guard's own network, for example the proxy of a service mesh. If the node does hang, the pod may stop once it is not ready.",
+          ),
   },
 ]
 
@@ -152,6 +169,9 @@ export const nodeRules: readonly GuardRule<WithNodes>[] = [
   },
 ]
 
+/** The name with which an annotation accepts an upgrade whose calls the guard could not read. */
+const unreadCalls = 'unread-calls'
+
 /** The rules that need the answer of `can-i`. If none of them objects, the change is safe. */
 export const answerRules: readonly GuardRule<WithAnswer>[] = [
   {
@@ -183,6 +203,22 @@ export const answerRules: readonly GuardRule<WithAnswer>[] = [
       return {
         ...denial,
         override: `To go ahead anyway, annotate the pod or the StatefulSet with ${annotations.accept}=${names}.`,
+      }
+    },
+  },
+  {
+    name: 'upgrade',
+    judge: (seen) => {
+      const accepted = acceptedIn(seen)
+      if (seen.unreadCalls === null || accepted.includes(unreadCalls)) return null
+      const check = `restate-preflight can-i upgrade ${seen.question.nodes.join(' ')} --to ${upgradeBegunBy(seen)} -n ${seen.settings.namespace}`
+      return {
+        ...denied(
+          'unknown',
+          seen.unreadCalls,
+          'Let the guard reach the Admin API, or set the previous image again.',
+        ),
+        override: `If \`${check}\` says yes on your machine, annotate the pod with ${annotations.accept}=${[...accepted, unreadCalls].join()}.`,
       }
     },
   },

@@ -1,4 +1,3 @@
-import { facts } from '@restate-preflight/core'
 import { expect, it } from 'vitest'
 import { entry } from '../../test/guard-objects.ts'
 import {
@@ -6,10 +5,10 @@ import {
   cluster,
   degraded,
   forbidden,
+  hangs,
   nothingAnswers,
   scale,
   type Scene,
-  supported,
   verdictIn,
 } from '../../test/guard-scenes.ts'
 
@@ -58,6 +57,11 @@ it.each<[string, Scene, string]>([
     `Unknown: the nodes of the cluster are not known: no node answered. ${refused('http://127.0.0.1:5001')} ${annotate} ${warn}`,
   ],
   [
+    'a node that only the guard sees hang',
+    { ...alone, replies: [hangs] },
+    `Unknown: the pod is ready, and the guard gets no answer from any node. It seems that the node at http://10.0.0.10:5122 hangs: it accepted the connection but did not answer within 3000 ms. Check the guard's own network, for example the proxy of a service mesh. If the node does hang, the pod may stop once it is not ready. ${annotate} ${warn}`,
+  ],
+  [
     'silent nodes',
     { restate: nothingAnswers },
     `Unknown: the nodes of the cluster are not known: no node answered. ${[1, 2, 3].map((id) => refused(`http://127.0.0.1:500${id}`)).join(' ')} ${annotate} ${warn}`,
@@ -69,15 +73,5 @@ it.each<[string, Scene, string]>([
 it('names the silent nodes if the time is over', async () => {
   await expect(verdictIn({ restate: degraded, signal: AbortSignal.abort() })).rejects.toThrow(
     refused('restate-2 at http://127.0.0.1:5003'),
-  )
-})
-
-it('says that a yes to an upgrade only covers the versions if the Admin API cannot be read', async () => {
-  const { restate = cluster(), ...scene } = supported()
-  const read = await verdictIn({ ...scene, restate: restate.set(facts.deployments, []) })
-  expect(read.message).not.toContain('judged')
-  const unread = await verdictIn({ ...scene, restate: restate.lose(facts.deployments, undefined, 'RP2101') })
-  expect(unread.message).toMatch(
-    /^Yes: .* Only the versions were judged, so the upgrade to 1\.8\.1 may end or reject calls\. The Admin API could not be read: .*\(RP2101\)\.$/,
   )
 })

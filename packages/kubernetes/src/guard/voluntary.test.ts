@@ -60,8 +60,8 @@ describe('the only pod of a cluster that cannot be read', () => {
     ],
     ['it is marked because of a taint', { change: remove(marked('DeletionByTaintManager')) }, byTaint],
     [
-      'its node hangs',
-      { replies: [hangs] },
+      'it is not ready, and its node hangs',
+      { change: notReady, replies: [hangs] },
       'the node at http://10.0.0.10:5122 hangs: it accepted the connection but did not answer within 3000 ms',
     ],
     [

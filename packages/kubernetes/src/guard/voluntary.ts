@@ -1,5 +1,5 @@
 /**
- * The guard only delays the voluntary stop of a node that works. These functions find out whether a stop is one, without the other nodes.
+ * The guard only delays the voluntary stop of a node that works. These functions find out whether a stop is one, without a read of the cluster.
  * @packageDocumentation
  */
 
@@ -7,7 +7,7 @@ import { isSilence } from '@restate-preflight/core'
 import { errorKind } from '@restate-preflight/core/host'
 import type { RestatePod } from '../restate-pods.ts'
 import type { Guard, NodeReply } from './guard.ts'
-import { fabricAddressOf } from './pod-nodes.ts'
+import { fabricAddressesOf, fabricAddressOf } from './pod-nodes.ts'
 import { causeAt } from './silent-nodes.ts'
 
 /** Why Kubernetes itself removes the pod; null if it does not. The guard may have lost its permissions by then, so this needs no read. */
@@ -39,17 +39,46 @@ const marks: ReadonlyMap<string | undefined, string> = new Map([
   ['TerminationByKubelet', byKubelet],
 ])
 
-/** Why the node in a running pod does not work; null if it may. One timeout can be a pause of the guard itself, so it asks twice. */
-export const whyNotWorking = async (
+/** Why the node in a running pod seems not to work. */
+export interface NodeFault {
+  readonly because: string
+  /** False if the guard's own network could be the cause. */
+  readonly isConfirmed: boolean
+}
+
+/**
+ * Null if the node may work. One timeout can be a pause of the guard itself, so it asks twice. A proxy next to the guard can accept
+ * connections that it cannot forward, so the kubelet must agree, or another node must answer.
+ */
+export const findFault = async (
   { askNode }: Pick<Guard, 'askNode'>,
   pod: RestatePod,
+  readPods: () => Promise<readonly RestatePod[]>,
   signal: AbortSignal,
-): Promise<string | null> => {
+): Promise<NodeFault | null> => {
   const address = fabricAddressOf(pod)
   if (address === null) return null
   const ask = async () => faultIn(await askNode(address, signal), pod, address)
-  const fault = (await ask()) && (await ask())
-  return signal.aborted ? null : fault
+  const because = (await ask()) && (await ask())
+  if (because === null) return null
+  const findOthers = async () => fabricAddressesOf((await readPods()).filter(({ name }) => name !== pod.name))
+  const isConfirmed = !pod.ready || (await reachesAny(askNode, await findOthers(), signal))
+  return signal.aborted ? null : { because, isConfirmed }
+}
+
+const reachesAny = async (
+  askNode: Guard['askNode'],
+  addresses: readonly string[],
+  signal: AbortSignal,
+): Promise<boolean> => {
+  const reached = new AbortController()
+  const ending = AbortSignal.any([signal, reached.signal])
+  const ask = async (address: string) => {
+    if ('error' in (await askNode(address, ending))) throw new Error(`${address} does not answer`)
+    reached.abort()
+  }
+  await Promise.any(addresses.map(ask)).catch(() => undefined)
+  return reached.signal.aborted
 }
 
 /** A network policy can make a working node look unreachable. So unless it has accepted the connection, the kubelet must agree. */

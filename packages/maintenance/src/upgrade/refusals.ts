@@ -1,8 +1,8 @@
 import { agree, counted, facts, list, preflight, type Snapshot, valueOf } from '@restate-preflight/core'
 import { changeCalls, rejectedDeployments, selectionOf } from '@restate-preflight/core/helpers'
-import { countOf, factOf, storedCalls, toAction } from '@restate-preflight/core/host'
+import { countOf, storedCalls, toAction } from '@restate-preflight/core/host'
 import { type Judged, noDetails, sameQuestion } from '../question/question.ts'
-import { endedProtocol, mayHaveEndedCalls, whyUncounted } from './ended-calls.ts'
+import { endedProtocol, findUnreadCalls } from './ended-calls.ts'
 import { pathRefusal, type UpgradeRefusal, type VersionSituation } from './path.ts'
 
 /** Null if nothing that was read forbids the new version. */
@@ -30,13 +30,13 @@ export const versionUnsupported = (situation: VersionSituation): Judged | null =
 export const callsUnread = ({ parts, snapshot, question }: VersionSituation): Judged | null => {
   const { step, to } = question
   if (step !== 'upgrade' || to === undefined) return null
-  const protocol = endedProtocol(snapshot, to)
-  const calls = factOf(snapshot, storedCalls)
-  if (protocol === null || calls.status === 'collected' || !mayHaveEndedCalls(snapshot, protocol)) return null
+  const unread = findUnreadCalls(snapshot, to)
+  if (unread === null) return null
+  const { protocol, because } = unread
   return {
     ...noDetails,
     answer: 'unknown',
-    because: `Restate ${to} ends open calls with service protocol ${protocol} or older, and the calls could not be read: ${whyUncounted(calls.error)}`,
+    because,
     nextSteps: [
       toAction({
         text: 'Ask again with an address of the Admin API that this machine can reach:',
