@@ -49,7 +49,10 @@ const junit = (original: CiResult): string => {
   }
   const ofCase = ({ result: own, message }: CiCase): string => {
     if (own === 'passed') return element('system-out', {}, escapeXml(message))
-    return own === 'failed' ? element('failure', { type: command, message }) : element('skipped', { message })
+    // GitLab shows the text of a failure, and not its attribute.
+    return own === 'failed'
+      ? element('failure', { type: command, message }, escapeXml(message))
+      : element('skipped', { message })
   }
   const having = (wanted: CiCase['result']): number => cases.filter((one) => one.result === wanted).length
   const totals = {

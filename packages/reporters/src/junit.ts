@@ -78,7 +78,7 @@ const runSuite = (report: Report): Suite => {
     element(
       'testcase',
       { classname: 'restate-preflight', name: 'run is complete', time: seconds(run.durationMs) },
-      defect === null ? '' : element('error', { type: 'inconclusive', message: defect }),
+      defect === null ? '' : element('error', { type: 'inconclusive', message: defect }, escapeXml(defect)),
     ),
     element('system-out', {}, escapeXml([answer, effect, resultText(report)].join('\n'))),
     ...(errors.length === 0
@@ -164,7 +164,7 @@ const resultElement = ({ result, reason, findings, check }: TestCase, text: stri
       return element(
         'error',
         { type: check.unknown[0]?.error.code ?? check.outcome, message: reason },
-        escapeXml(text),
+        escapeXml(text || reason),
       )
     case 'tolerated':
     case 'skipped':

@@ -1,4 +1,4 @@
-import { XMLValidator } from 'fast-xml-parser'
+import { XMLParser, XMLValidator } from 'fast-xml-parser'
 import { parse } from 'junit2json'
 import { describe, expect, it } from 'vitest'
 import { ciFormats, type CiResult } from '../src/ci.ts'
@@ -27,6 +27,17 @@ describe('the CI formats of a command without checks', () => {
     const xml = ciFormats.junit({ ...failed, result, cases })
     expect(XMLValidator.validate(xml)).toBe(true)
     expect(await parse(xml)).toMatchObject(totals)
+  })
+
+  it('have the reason of a failed handler as text, which GitLab shows', () => {
+    const cases = [
+      { service: 'Cart', handler: 'add', result: 'failed', message: '9 of 30 fail with <b>' },
+      { service: 'Cart', handler: 'view', result: 'passed', message: '0 of 30 fail' },
+    ] as const
+    expect(new XMLParser().parse(ciFormats.junit({ ...failed, cases }))).toHaveProperty(
+      'testsuites.testsuite.testcase',
+      [expect.anything(), { failure: '9 of 30 fail with <b>' }, { 'system-out': '0 of 30 fail' }],
+    )
   })
 
   it('list failures first in Markdown, and keep texts from being markup', () => {

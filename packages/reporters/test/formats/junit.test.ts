@@ -49,6 +49,14 @@ describe.each(everyReport)('the JUnit XML of %s', (_, report) => {
     expect(skipped).toBe(cases.filter((each) => each.skipped !== undefined).length)
   })
 
+  it('has the reason of each failure and error as text, which GitLab shows', async () => {
+    const problems = (await casesIn(junit(report))).flatMap(({ failure = [], error = [] }) => [
+      ...failure,
+      ...error,
+    ])
+    expect(problems.filter(({ inner }) => !inner)).toEqual([])
+  })
+
   it('shows a run without failures only if its gate passed', async () => {
     const cases = await casesIn(junit(report))
     const faultless = cases.every(({ failure, error }) => failure === undefined && error === undefined)
