@@ -57,6 +57,8 @@ describe('the image in can-i configure', () => {
     [['1.8.1'], 'restatedev/restate:1.8.1', false],
     [['1.8.1'], 'restatedev/restate:1.8', false],
     [['1.8.7'], 'restatedev/restate:1.8', false],
+    [['1.7.4+hotfix.1'], 'restatedev/restate:1.7.4', false],
+    [['1.7.4+hotfix.1'], 'restatedev/restate:1.7.12', true],
     [[null], 'restatedev/restate:1.5', false],
     [['1.8.1'], 'shop/restate:1.0.4', false],
     [['1.7.12'], 'restatedev/restate:1.8', true],

@@ -17,6 +17,7 @@ import {
   repeatUntil,
   whyCallsWait,
 } from '@restate-preflight/engine/parts'
+import { isBuildOf } from '../upgrade/path.ts'
 import type { PlannedNode } from './rolling-plan.ts'
 
 /** What a wait during a rolling restart has found. */
@@ -64,7 +65,9 @@ export const whyNotBack = (
   if (own === undefined) return `${name} is missing`
   if (own.state !== 'serving') return `${name} is ${own.state}: ${own.because}`
   if (generationOf(snapshot, node) <= before) return `${name} has not restarted`
-  return to === undefined || version === to ? null : `${name} still runs ${version ?? 'another version'}`
+  return to === undefined || isBuildOf(version, to)
+    ? null
+    : `${name} still runs ${version ?? 'another version'}`
 }
 
 /**

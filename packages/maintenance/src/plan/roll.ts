@@ -17,7 +17,7 @@ import {
   whyNotReady,
 } from './node-return.ts'
 import { type PlannedNode, planQuestion, restartOrder } from './rolling-plan.ts'
-import { isLeftFor } from '../upgrade/path.ts'
+import { isBuildOf, isLeftFor } from '../upgrade/path.ts'
 
 /** What happens during a rolling restart, for people who watch it. */
 export type RollEvent =
@@ -130,10 +130,12 @@ const progressIn = (
   const nodes = restartOrder(parts)
   // A node that was upgraded by an earlier run may have been rolled back.
   const done = earlier.filter(
-    (id) => to === undefined || nodes.find((node) => node.id === id)?.version === to,
+    (id) => to === undefined || isBuildOf(nodes.find((node) => node.id === id)?.version, to),
   )
   const left = nodes.filter(({ id, version }) => !done.includes(id) && isLeftFor(to, version))
-  const unfinished = nodes.find(({ id, version }) => id === begun && version === to && !done.includes(id))
+  const unfinished = nodes.find(
+    ({ id, version }) => id === begun && to !== undefined && isBuildOf(version, to) && !done.includes(id),
+  )
   if (unfinished !== undefined) {
     if (whyNotBack(snapshot, unfinished, { before: -1, to }) !== null)
       return { done, left: [unfinished, ...left], mustServe: [unfinished] }

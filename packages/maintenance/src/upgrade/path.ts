@@ -22,9 +22,13 @@ export type VersionSituation = Pick<Modelled, 'parts' | 'snapshot' | 'question'>
 /** Whether a text is a version such as `1.8.1`. */
 export const isVersion = (text: string): boolean => parse(text) !== null
 
+/** Whether a node with this version runs `to`. As in SemVer, `1.7.4+hotfix.1` is a build of `1.7.4`. */
+export const isBuildOf = (version: string | null | undefined, to: string): boolean =>
+  version === to || version?.startsWith(`${to}+`) === true
+
 /** Whether a node with this version is part of an upgrade to `to`. All nodes are part of a restart. */
 export const isLeftFor = (to: string | undefined, version: string | null): boolean =>
-  to === undefined || (version !== to && !isNewer(version, to))
+  to === undefined || (!isBuildOf(version, to) && !isNewer(version, to))
 
 /** The rows of the table of versions that the oldest node passes on its way to this version. */
 export const releasesAhead = (configuration: NodesConfiguration, to: string): readonly Release[] =>

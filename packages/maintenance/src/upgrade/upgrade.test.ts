@@ -69,6 +69,12 @@ describe('the way to a version', () => {
     )
   })
 
+  it('is complete on a node with a hotfix of the version, unless that hotfix is wanted', () => {
+    const versions = ['1.7.3+hotfix.1', '1.7.4-rc.1', '1.7.4', '1.7.4+hotfix.1']
+    expect(versions.filter((version) => isLeftFor('1.7.4', version))).toEqual(versions.slice(0, 2))
+    expect(versions.filter((version) => isLeftFor('1.7.4+hotfix.1', version))).toEqual(versions.slice(0, 3))
+  })
+
   it('stays open for the nodes that a forbidden upgrade has left behind', () => {
     const begun = withVersions('1.7.2', '1.7.2', '1.8.1')
     expect(commandsOf(begun, '1.8.1')).toEqual(['restate-preflight plan upgrade --to 1.7.12'])

@@ -59,7 +59,7 @@ const firstReported = '1.6'
 
 /** Whether an image with this tag can have a version. A tag such as `1.8` stands for each of its patch versions. */
 export const hasTag = (version: string | null, tag: string): boolean =>
-  version === null ? isBefore(tag, firstReported) : `${version.replace(/-.*/, '')}.`.startsWith(`${tag}.`)
+  version === null ? isBefore(tag, firstReported) : `${version.replace(/[-+].*/, '')}.`.startsWith(`${tag}.`)
 
 /** An image that the user builds can have its own numbers. */
 const isNumberedLikeRestate = ({ name, tag }: Image): boolean =>
