@@ -112,6 +112,40 @@ describe('--environment', () => {
   })
 })
 
+describe('TLS in front of the Admin API', () => {
+  const authority = createAuthority()
+  const ca = () => `--tls-ca ${folder}/proxy-ca.pem`
+  beforeAll(() => writeFile(join(folder, 'proxy-ca.pem'), authority.cert))
+  const serveTls = async (options: object) => `https://${await serve(createTlsServer(options, admin))}`
+  const valid = { name: 'admin', hosts: ['127.0.0.1'] }
+  // As in Restate's CDK.
+  const forAnotherHost = { name: 'restate.example.com' }
+  const withAnyHost = async (url: string) => {
+    const config = join(folder, 'any-host.json')
+    await writeFile(config, JSON.stringify({ clusters: { shop: { adminUrl: url, tls: { anyHost: true } } } }))
+    return run(`check --admin-url ${url} ${ca()} --config ${config} --cluster shop`)
+  }
+
+  it('has its own fix for each error', async () => {
+    const expired = { ...valid, validFrom: new Date('2020-01-01'), validTo: new Date('2021-01-01') }
+    for (const [url, fix] of [
+      [adminUrl.replace('http', 'https'), 'Use http:// in the URL'],
+      [await serveTls(createAuthority('other').issue(valid)), 'Pass the CA certificate'],
+      [await serveTls(authority.issue(forAnotherHost)), '`tls.anyHost: true`'],
+      [await serveTls(authority.issue(expired)), 'Renew the certificate'],
+      [await serveTls({ ...authority.issue(valid), requestCert: true }), 'Pass a client certificate'],
+    ] as const)
+      expect.soft(await run(`check --admin-url ${url} ${ca()}`)).toEqual(ending(3, fix))
+  })
+
+  it('passes with tls.anyHost, but not with a certificate of another CA', async () => {
+    const url = await serveTls(authority.issue(forAnotherHost))
+    expect(await withAnyHost(url)).toEqual(ending(0, '✓ shop'))
+    const foreign = await serveTls(createAuthority('other').issue(forAnotherHost))
+    expect(await withAnyHost(foreign)).toEqual(ending(3, 'not trusted'))
+  })
+})
+
 describe('--proxy', () => {
   /** Passes plain requests to the Admin API, whatever their host is, and opens tunnels to ports of this machine. */
   const startProxy = async () => {

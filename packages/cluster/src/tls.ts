@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { checkServerIdentity, createSecureContext, getCACertificates, type PeerCertificate } from 'node:tls'
 import { PreflightError } from '@restate-preflight/core'
@@ -14,12 +15,33 @@ export interface TlsMaterial {
   readonly anyHost?: boolean
 }
 
-/** The options for Node.js. */
-export const tlsOptions = ({ ca, cert, key }: TlsMaterial) => ({
+/** The options for Node.js. `anyHost` only covers what `ca` has signed, because anyone can get a public certificate for some host. */
+export const tlsOptions = ({ ca, cert, key, anyHost = false }: TlsMaterial) => ({
   ...(ca === undefined ? {} : { ca: Buffer.from(ca) }),
+  ...(ca !== undefined &&
+    anyHost && {
+      checkServerIdentity: (host: string, certificate: PeerCertificate) =>
+        isSignedBy(ca, certificate) ? undefined : checkServerIdentity(host, certificate),
+    }),
   ...(cert === undefined ? {} : { cert: Buffer.from(cert) }),
   ...(key === undefined ? {} : { key: Buffer.from(key) }),
 })
+
+const isSignedBy = (ca: Uint8Array, { raw }: PeerCertificate): boolean => {
+  const certificate = new X509Certificate(raw)
+  const authorities =
+    Buffer.from(ca)
+      .toString()
+      .match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []
+  return authorities.some((pem) => {
+    try {
+      return certificate.verify(new X509Certificate(pem).publicKey)
+    } catch {
+      // Node.js also ignores a damaged part of the file.
+      return false
+    }
+  })
+}
 
 /** The options for an ingress or a service. It can have a public certificate, so `ca` is trusted in addition to those of Node.js. */
 export const alsoTrusting = (ca: Uint8Array | undefined): { readonly ca?: (string | Buffer)[] } =>

@@ -28,7 +28,7 @@ export const adminEndpointOf = async (settings: Settings, url: string): Promise<
       settings.proxy === null || address.socketPath !== undefined
         ? null
         : (await import('@restate-preflight/cluster/deployments')).parseProxy(settings.proxy, address.url),
-    tls: await readTlsFiles(settings.adminTls),
+    tls: { ...(await readTlsFiles(settings.adminTls)), anyHost: settings.tlsAnyHost },
     connectTimeoutMs: settings.connectTimeoutMs,
     timeoutMs: settings.rpcTimeoutMs,
   }

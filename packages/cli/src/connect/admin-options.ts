@@ -14,7 +14,7 @@ export const adminOptionsOf = (
     admin: adminUrl === null ? undefined : () => adminEndpointOf(settings, adminUrl),
     addressMap: parseAddressMap(settings.addressMap),
     gateway,
-    tls: () => readTlsFiles(settings.tls),
+    tls: async () => ({ ...(await readTlsFiles(settings.tls)), anyHost: settings.tlsAnyHost }),
     connectTimeoutMs,
     rpcTimeoutMs,
   }

@@ -148,7 +148,8 @@ const codes: readonly (Explanation & { readonly pattern: RegExp })[] = [
   },
   { pattern: /ETIMEDOUT/, code: 'RP2103', what: 'connection timed out' },
   {
-    pattern: /WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG|HTTP_REQUEST|BAD_RECORD_TYPE/,
+    pattern:
+      /WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG|HTTP_REQUEST|BAD_RECORD_TYPE|wrong version number|packet length too long/,
     code: 'RP2201',
     what: 'it does not use TLS, but the address starts with https://',
   },

@@ -117,10 +117,23 @@ const connectionFailure = (
   if (codeOf(cause).startsWith('HPE_'))
     return new PreflightError('RP2422', `${url}: the response is not HTTP/1.1`, { target: url, cause })
   const diagnosis = diagnosisOf(cause)
-  const { message, layers } = classifyConnection(url, diagnosis)
+  const { code, message, layers } = classifyConnection(url, diagnosis)
+  const fix = tlsFixes[code]
   return new PreflightError(diagnosis.stage === 'tls' ? 'RP2421' : 'RP2420', `${message}${way}`, {
     target: url,
     layers,
     cause,
+    ...(fix !== undefined && { fix }),
   })
+}
+
+/** By the code that the same failure has at a node. */
+const tlsFixes: Readonly<Record<string, string | undefined>> = {
+  RP2201: 'Use http:// in the URL of the Admin API.',
+  RP2202:
+    'Pass the CA certificate with --tls-ca, or set NODE_EXTRA_CA_CERTS. A self-signed certificate is its own CA.',
+  RP2203:
+    'Use a host name from the certificate. Or, if --tls-ca has signed it, add a cluster with this `adminUrl` and `tls.anyHost: true` to the configuration, and select it with --cluster.',
+  RP2204: 'Renew the certificate, or correct the clock of this machine.',
+  RP2205: 'Pass a client certificate that the server trusts with --tls-cert and --tls-key.',
 }

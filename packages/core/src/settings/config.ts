@@ -112,7 +112,7 @@ export interface ClusterConfig {
     readonly ca?: string
     readonly cert?: string
     readonly key?: string
-    /** Whether certificates of nodes may be for other hosts, as nodes accept them with `tls.allowed-subject-names`. Default false. */
+    /** Whether certificates may be for other hosts, as with `tls.allowed-subject-names` in Restate. For the Admin API and the ingress, `ca` must have signed them directly. Default false. */
     readonly anyHost?: boolean
   }
   /** Settings of checks that override those under `checks` for this cluster. An option or a message that is not named here keeps its setting. */
