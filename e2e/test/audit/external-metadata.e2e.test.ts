@@ -1,15 +1,29 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { serveRestarts, startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
+import {
+  serveRestarts,
+  startCluster,
+  type LocalCluster,
+  type NodeOptions,
+} from '@restate-preflight/local-cluster'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { followAdvice } from '../../src/advice.ts'
 import { etcd, startEtcd } from '../../src/etcd.ts'
 import { eventually } from '../../src/eventually.ts'
 import { minio, startMinio } from '../../src/minio.ts'
-import { check, preflight, problems, status, stepsText } from '../../src/preflight.ts'
+import {
+  apartFromPace,
+  check,
+  findingOf,
+  preflight,
+  problems,
+  status,
+  stepsText,
+} from '../../src/preflight.ts'
 import { solve } from '../../src/solve.ts'
 import { stopAfterFailure } from '../../src/stop-after-failure.ts'
 import { startWitness } from '../../src/witness.ts'
+import { patientGossip } from '../gate/healthy-setups.ts'
 import { type Answer, loseNodes } from '../maintenance/removal.ts'
 
 /** The steps build on each other. */
@@ -148,4 +162,41 @@ describe.skipIf(etcd.skip !== undefined)(
 describe.skipIf(minio.skip !== undefined)(
   'a cluster that stores its metadata in an object store',
   stepsWith('an object store', startMinio),
+)
+
+// Skipped only if MinIO is not installed, and never with CI=true.
+it.skipIf(minio.skip !== undefined)(
+  "Restate's layout for Fargate gets an A, and an admin has no copies to lose",
+  async () => {
+    await using store = await startMinio()
+    const admin = {
+      RESTATE_AUTO_PROVISION: 'true',
+      RESTATE_DEFAULT_NUM_PARTITIONS: '2',
+      RESTATE_DEFAULT_REPLICATION: '{zone: 2}',
+    }
+    const worker = {
+      RESTATE_WORKER__SNAPSHOTS__SNAPSHOT_INTERVAL_NUM_RECORDS: '1000000',
+    }
+    const inZones = (node: NodeOptions, zones: readonly string[]): readonly NodeOptions[] =>
+      zones.map((zone) => ({ ...node, env: { ...node.env, RESTATE_LOCATION: `east.${zone}` } }))
+    await using cluster = await startCluster({
+      driver: 'processes',
+      nodes: [
+        ...inZones({ roles: ['admin', 'http-ingress'], env: admin }, ['a', 'b']),
+        ...inZones({ roles: ['log-server', 'worker'], env: worker }, ['a', 'b', 'c']),
+      ],
+      env: { ...store.env, ...store.snapshots, ...patientGossip },
+    })
+    const { address } = cluster.node('n1')
+    await cluster.waitUntilServing()
+    const healthy = await check(address, { args: apartFromPace })
+    expect([healthy.grade.letter, problems(healthy)]).toEqual(['A', []])
+
+    await cluster.node('n2').kill()
+    expect(
+      findingOf(await check(address, { args: ['health/node-alive'] }), 'health/node-alive'),
+    ).toMatchObject({
+      impact: expect.stringMatching(/^The cluster lacks the Admin API and ingress on n2 /),
+    })
+  },
 )

@@ -48,6 +48,16 @@ const inRegions = (locations: readonly string[], changes: NodeSettings = {}): Cl
   return builder
 }
 
+/** Restate's layout for Fargate: two admins with the defaults for provisioning, and three workers without them. */
+const onFargate = (): ClusterBuilder => {
+  const builder = cluster(5)
+  const defaults = { 'default-replication': '{zone: 2}', 'default-num-partitions': '128' }
+  for (const id of [1, 2])
+    set(nodeKey(id), defaults, register(id, { roles: ['admin', 'http-ingress'] }, builder))
+  for (const id of [3, 4, 5]) register(id, { roles: ['log-server', 'worker'] }, builder)
+  return builder
+}
+
 const regions = ['east.a', 'east.b', 'west.a', 'west.a']
 const differing = (...nodes: readonly string[]) =>
   nodes.map((node) => ({ message: 'differs', severity: 'high', targets: [node] }) as const)
@@ -55,6 +65,7 @@ const differing = (...nodes: readonly string[]) =>
 checkTester(settingsAgree, {
   passes: [
     { name: 'nodes with the same settings', snapshot: cluster() },
+    { name: 'defaults for provisioning that only the admins set', snapshot: onFargate() },
     { name: 'the first node of a cluster that has grown', snapshot: listing('') },
     { name: 'a shorter list of the same metadata servers', snapshot: listing('http:#1') },
     {
@@ -231,6 +242,18 @@ checkTester(settingsAgree, {
           severity: 'low',
           targets: ['N2'],
           data: { node: 'N2', difference: 'default-replication is 2 on n2 (N2), but 1 on n1 (N1)' },
+        },
+      ],
+    },
+    {
+      name: 'an admin with other defaults for provisioning than the other admin',
+      snapshot: set('N2', { 'default-replication': '1' }, onFargate()),
+      findings: [
+        {
+          message: 'differs',
+          severity: 'low',
+          targets: ['N2'],
+          data: { difference: 'default-replication is 1 on n2 (N2), but {zone: 2} on n1 (N1)' },
         },
       ],
     },

@@ -126,6 +126,8 @@ const applies = (name: SettingName, { roles }: RegisteredNode): boolean => {
 const concernedBy = (name: SettingName): readonly string[] => {
   // The nodes that accept invocations, and the ones that execute them.
   if (name.startsWith('experimental-')) return ['http-ingress', 'worker']
+  // Only the node that provisions the cluster reads these, so Restate's layout for Fargate sets them on the admins alone.
+  if (/^(?:bifrost\.)?default-/.test(name)) return ['admin']
   const role = /^(worker|metadata-server)\./.exec(name)?.[1]
   return role === undefined ? [] : [role]
 }

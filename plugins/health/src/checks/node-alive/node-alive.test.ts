@@ -27,10 +27,26 @@ checkTester(nodeAlive, {
         {
           message: 'no-answer',
           targets: ['N3'],
-          data: { node: 'N3', address: 'http://127.0.0.1:5003', error: 'connection refused (RP2101)' },
+          data: {
+            node: 'N3',
+            address: 'http://127.0.0.1:5003',
+            error: 'connection refused (RP2101)',
+            parts: ['partition replicas', 'log copies', 'metadata copy'],
+          },
         },
       ],
     },
+    ...(
+      [
+        [{ metadataServerState: 'standby' }, ['partition replicas', 'log copies']],
+        [{ roles: ['log-server'] }, ['log copies']],
+        [{ roles: ['admin', 'http-ingress'] }, ['Admin API', 'ingress']],
+      ] as const
+    ).map(([registration, parts]) => ({
+      name: `a dead node that had only ${parts.join(', ')}`,
+      snapshot: withRegistration(clusterBuilder(), 3, registration).down('N3'),
+      findings: [{ message: 'no-answer', targets: ['N3'], data: { parts } }] as const,
+    })),
     {
       name: 'a host name that no longer exists, such as that of a deleted pod',
       snapshot: clusterBuilder().down('N3', 'RP2001'),

@@ -3,12 +3,14 @@ import {
   defineCheck,
   facts,
   type FindingDetails,
+  hasExternalMetadataStore,
   isSilence,
   type NameOf,
   preflight,
   restatectl,
 } from '@restate-preflight/core'
 import { errorName, isGatewayFailure, isLeaving } from '@restate-preflight/core/helpers'
+import type { NodesConfiguration, RegisteredNode } from '@restate-preflight/core/model'
 import {
   addressIsWrong,
   metadataHasNoQuorum,
@@ -59,7 +61,7 @@ export const nodeAlive = defineCheck({
     'no-answer': {
       summary: '{node} {node|does|do} not answer',
       details: '{address}: {error}.',
-      impact: 'The copies of partitions, logs and metadata on {node} are missing.',
+      impact: 'The cluster lacks the {parts} on {node}.',
       fix: [
         start,
         {
@@ -75,7 +77,7 @@ export const nodeAlive = defineCheck({
       summary: 'Another cluster answers at the {node|address|addresses} of {node}',
       details: '{error}.',
       impact:
-        'The copies of partitions, logs and metadata on {node} are missing. If {node} {node|restarts|restart}, {node|it|they} may ask the other cluster for metadata, and exit.',
+        '{node} {node|is|are} missing from {node|its|their} own cluster. If {node|it restarts|they restart}, {node|it|they} may ask the other cluster for metadata, and exit.',
       fix: [
         {
           text: 'If {node} started with an empty data directory, {node|it|they} may have created a new cluster. Stop {node|it|them}, mount the original data directory, set `auto-provision = false`, and start {node|it|them}.',
@@ -115,7 +117,7 @@ export const nodeAlive = defineCheck({
     'not-alive': {
       summary: '{node} {node|is|are} not ready ({state})',
       details: 'Up for {ageSeconds} s: {because}.',
-      impact: 'The partitions, logs and metadata on {node} are not available yet.',
+      impact: '{node} {node|does|do} not serve {node|its|their} roles yet.',
       fix: [
         {
           text: 'Check the {node|log|logs} of {node} to see what {node|it is|they are} waiting for.',
@@ -168,11 +170,15 @@ export const nodeAlive = defineCheck({
       const pod = available('pods')
         .get(clusterSubject)
         ?.pods.find((one) => one.node === node)
-      return report('no-answer', data, {
-        follows,
-        ...(pod !== undefined && pod.status !== 'Running' && { fix: [start, removeIfGone] }),
-        ...(isLeaving(registration) && stepToRemove(node, nameOf)),
-      })
+      return report(
+        'no-answer',
+        { ...data, parts: listParts(registration, facts.configuration) },
+        {
+          follows,
+          ...(pod !== undefined && pod.status !== 'Running' && { fix: [start, removeIfGone] }),
+          ...(isLeaving(registration) && stepToRemove(node, nameOf)),
+        },
+      )
     }
     const { nodeId, ageSeconds } = ident.value
     if (state === 'zombie') {
@@ -199,6 +205,20 @@ export const nodeAlive = defineCheck({
     }
   },
 })
+
+/** What a node stores for the cluster, or else what it serves. */
+const listParts = (node: RegisteredNode, configuration: NodesConfiguration): readonly string[] => {
+  const ofRoles = (parts: Readonly<Record<string, string>>) =>
+    Object.entries(parts).flatMap(([role, part]) => (node.roles.includes(role) ? part : []))
+  const hasMetadata = node.metadataServerState !== 'standby' && !hasExternalMetadataStore(configuration)
+  const stored = ofRoles({
+    worker: 'partition replicas',
+    'log-server': 'log copies',
+    ...(hasMetadata && { 'metadata-server': 'metadata copy' }),
+  })
+  const served = ofRoles({ admin: 'Admin API', 'http-ingress': 'ingress' })
+  return [stored, served].find((parts) => parts.length > 0) ?? ['process']
+}
 
 /** A node stops for good once it is drained. */
 const stepToRemove = (node: string, nameOf: NameOf): Pick<FindingDetails, 'fix'> => ({

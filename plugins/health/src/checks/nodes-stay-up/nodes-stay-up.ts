@@ -67,7 +67,7 @@ export const nodesStayUp = defineCheck({
       summary: '{node} {node|keeps|keep} becoming unreachable',
       details: 'Outages in the last 24 hours: {counts}.',
       impact:
-        'During each outage, the copies of partitions, logs and metadata on {node} are missing. If another node fails at the same time, calls can stop.',
+        'During each outage, the cluster has to work without {node}. If another node fails at the same time, calls can stop.',
       fix: [
         'Check the network to {node}, and {node|its|their} load: CPU, memory and disks.',
         { text: 'To show when it happened:', command: preflight('history') },
