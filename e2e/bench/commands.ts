@@ -76,6 +76,9 @@ const printTable = (usual: Costs, large: Costs): void => {
   }
 }
 
+/** The recorded ratios of CPU time that miss their goal. */
+const missed: Readonly<Record<string, number>> = { trend: 3.5, 'page: cluster': 3.8 }
+
 const printGoals = (large: Costs): void => {
   const cpuOf = (name: string): number => large.get(name)?.cpuSeconds ?? NaN
   const megabytesOf = (name: string): number => large.get(name)?.megabytes ?? NaN
@@ -84,6 +87,7 @@ const printGoals = (large: Costs): void => {
       figure: `${name}, a year ÷ a day, ${unit}`,
       value: read(`${name}, everything`) / read(`${name}, a day`),
       goal: 2,
+      recorded: (unit === 'CPU time' && missed[name]) || 2,
     })),
   )
   const parts = cpuOf('check --from, with findings') + cpuOf('check --from, with waivers')

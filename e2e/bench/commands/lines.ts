@@ -40,7 +40,7 @@ export const listFiles = (scale: number): Readonly<Record<string, string>> => ({
       expires: new Date(Date.now() + 86_400_000).toISOString(),
     })),
   }),
-  'restate.toml': 'cluster-name = "shop"\n',
+  'restate.toml': 'log-filter = "info"\n',
 })
 
 /**
@@ -78,8 +78,11 @@ export const listLines = (
     { args: `can-i stop n3 ${at}` },
     { args: `can-i restart n3 ${at}` },
     { args: `can-i remove n3 ${at}`, exitCode: 5 },
-    { args: `can-i upgrade --to ${defaultVersion} ${at}` },
-    { args: `can-i configure restate.toml --server ${serverBinary(defaultVersion)}` },
+    { args: `can-i upgrade n3 --to ${defaultVersion} ${at}` },
+    {
+      args: `can-i configure restate.toml --server ${serverBinary(defaultVersion)}`,
+      name: 'can-i configure',
+    },
     { args: `plan rolling-restart ${at}` },
     { args: `plan upgrade --to ${defaultVersion} ${at}` },
     { args: `metadata list ${at}` },
@@ -93,7 +96,7 @@ export const listLines = (
     { args: `check ${rules} --waivers some.yaml -o json=waived.json`, name: 'check --from, with both' },
     { args: 'waiver list --config rules.yaml --waivers some.yaml --from waived.json' },
     {
-      args: 'waiver add --check acme/https --for 1d --reason later --config rules.yaml --waivers new.yaml --cluster none',
+      args: `waiver add --check acme/https --for 1d --reason later --config rules.yaml --waivers new.yaml ${at}`,
       writes: 'new.yaml',
     },
     {

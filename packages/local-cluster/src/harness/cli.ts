@@ -63,7 +63,10 @@ export const measureCli = async (
   nodeFlags: readonly string[] = [],
   options: CliOptions = {},
 ): Promise<CliResult & { readonly used: NodeJS.ResourceUsage }> => {
-  const result = await runCli(args, { ...options, nodeFlags: [...nodeFlags, '--import', printUsage] })
+  // A process inherits the peak memory of its parent, so a shell stands between.
+  const shell = ['sh', '-c', '"$@"; exit $?', 'sh']
+  const program = [...shell, process.execPath, ...nodeFlags, '--import', printUsage, cliPath]
+  const result = await runCli(args, { ...options, program })
   return { ...result, used: JSON.parse(result.stderr.split('\n').at(-1) ?? '') as NodeJS.ResourceUsage }
 }
 
