@@ -1,15 +1,15 @@
 import { handlerKey } from '../calls/handler-key.ts'
 import { mostlyHang } from '../calls/judge/delays.ts'
 import { describeCalls, awaitedBy, mainPosition } from '../calls/judge/describe.ts'
-import { type HandlerVerdict, handlerVerdicts } from '../calls/judge/handler-verdicts.ts'
+import type { HandlerVerdict } from '../calls/judge/handler-verdicts.ts'
 import { nameHangs, selectHangs } from '../calls/judge/hangs.ts'
 import { defaultOutageLimit } from '../calls/judge/limits.ts'
 import { countOf, isOpen, quantileSeconds } from '../calls/judge/series.ts'
 import { thresholds } from '../calls/judge/thresholds.ts'
 import type { Trouble } from '../calls/judge/troubles.ts'
+import { verdictsIn } from '../calls/judge/verdicts-in.ts'
 import { roundedSeconds } from '../calls/rounded-seconds.ts'
 import { leadersOf } from '../cluster/leaders.ts'
-import { derived } from '../facts/derived.ts'
 import { facts } from '../facts/facts.ts'
 import type { CallGroup, FailingCalls } from '../model/index.ts'
 import { nodeKey, type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
@@ -119,9 +119,6 @@ export const handlerProblem = (
   handlers: string,
 ): string =>
   `${share?.failed === share?.calls ? 'all' : 'many'} calls to ${handlers} ${because !== 'unmoved' ? 'fail' : isSlow === true ? 'are slow' : 'are stuck'}`
-
-/** The verdicts on the latest deployments, computed once for each snapshot. */
-export const verdictsIn = derived((snapshot: Snapshot) => handlerVerdicts(snapshot))
 
 const exampleIn = (groups: readonly CallGroup[]): string =>
   (groups.find(isOpen) ?? groups.findLast(({ example }) => example !== undefined))?.example ?? ''

@@ -27,7 +27,9 @@ export const maskTexts = <T>(value: T): T => {
   if (typeof value === 'string') return maskText(value) as T
   if (typeof value !== 'object' || value === null) return value
   if (Array.isArray(value)) return value.map(maskTexts) as T
-  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, maskTexts(item)])) as T
+  const masked = { ...value } as Record<string, unknown>
+  for (const name of Object.keys(masked)) masked[name] = maskTexts(masked[name])
+  return masked as T
 }
 
 /** The URL or ARN of a deployment as it is stored and shown. Like Restate, it ignores credentials and the query. */

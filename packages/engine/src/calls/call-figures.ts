@@ -1,4 +1,4 @@
-import { countOf, countOlder, isOpen, quantileSeconds } from '@restate-preflight/core/host'
+import { countOf, countOlder, isOpen } from '@restate-preflight/core/host'
 import type { Ages, CallGroup, FailingCalls } from '@restate-preflight/core/model'
 import type { CallFigures, FrequentError } from './traffic-report.ts'
 
@@ -47,19 +47,16 @@ export const figuresOf = (
   open: number,
   windowSeconds: number,
 ): Omit<CallFigures, 'isEstimate'> => {
-  const stepSeconds = windowSeconds / seriesSteps
-  const steps = Array.from({ length: seriesSteps }, (_, index) => {
-    const oldest = (seriesSteps - index) * stepSeconds
-    return between(groups, oldest, oldest - stepSeconds)
-  })
+  const steps = divideIntoSteps(groups, windowSeconds / seriesSteps)
   const ended = groups.filter((group) => !isOpen(group))
   const calls = countOf(ended) + open
+  const [medianMs = null, p90Ms = null] = measureDurations(groups, [0.5, 0.9])
   return {
     calls,
     failed: failedIn(ended) + Math.min(failedIn(groups.filter(isOpen)), open),
     open,
-    medianMs: durationMs(groups, 0.5),
-    p90Ms: durationMs(groups, 0.9),
+    medianMs,
+    p90Ms,
     perMinute: Math.round((6_000 * countOf(steps.flat())) / windowSeconds) / 100,
     series:
       calls === 0
@@ -67,7 +64,7 @@ export const figuresOf = (
         : {
             calls: steps.map(countOf),
             failed: steps.map(failedIn),
-            medianMs: steps.map((step) => durationMs(step, 0.5)),
+            medianMs: steps.map((step) => measureDurations(step, [0.5])[0] ?? null),
           },
   }
 }
@@ -84,27 +81,38 @@ export const frequentErrors = (groups: readonly CallGroup[]): readonly FrequentE
     .sort((a, b) => b.calls - a.calls)
     .slice(0, maxErrors)
 
-const between = (groups: readonly CallGroup[], oldest: number, newest: number): readonly CallGroup[] =>
-  groups.flatMap((group) => {
+/** The calls of each step, the oldest first. Most groups lie within one step. */
+const divideIntoSteps = (groups: readonly CallGroup[], stepSeconds: number): readonly CallGroup[][] => {
+  const steps = Array.from({ length: seriesSteps }, (): CallGroup[] => [])
+  for (const group of groups) {
     const by = isOpen(group) ? 'started' : 'changed'
-    const count = countOlder([group], by, newest) - countOlder([group], by, oldest)
-    return count > 0 ? { ...group, count } : []
-  })
+    const countFrom = (step: number): number => countOlder([group], by, step * stepSeconds)
+    const [oldest, newest] = group[by]
+    const last = Math.min(Math.floor(oldest / stepSeconds), seriesSteps - 1)
+    for (let step = Math.min(Math.floor(newest / stepSeconds), last); step <= last; step++) {
+      const count = countFrom(step) - countFrom(step + 1)
+      if (count > 0) steps[seriesSteps - 1 - step]?.push(count === group.count ? group : { ...group, count })
+    }
+  }
+  return steps
+}
 
 const failedIn = (groups: readonly CallGroup[]): number =>
   countOf(groups.filter(({ error }) => error !== undefined))
 
-const byDuration = (group: CallGroup): readonly CallGroup[] => {
-  const { spread, count } = group
-  const total = spread?.reduce((sum, [, calls]) => sum + calls, 0) ?? 0
-  return (
-    spread?.map(([ms, calls]) => ({ ...group, seconds: ms / 1_000, count: (count * calls) / total })) ?? [
-      group,
-    ]
-  )
-}
-
-const durationMs = (groups: readonly CallGroup[], share: number): number | null => {
-  const successes = groups.filter(({ state }) => state === 'succeeded').flatMap(byDuration)
-  return successes.length === 0 ? null : Math.round(1_000 * quantileSeconds(successes, share))
+/** The times within which these shares of the successes have ended, in milliseconds. Empty without a success. */
+const measureDurations = (groups: readonly CallGroup[], shares: readonly number[]): readonly number[] => {
+  const durations: { readonly ms: number; readonly count: number }[] = []
+  for (const { state, spread, seconds, count } of groups) {
+    if (state !== 'succeeded') continue
+    const total = spread?.reduce((sum, [, calls]) => sum + calls, 0) ?? 1
+    for (const [ms, calls] of spread ?? [[1_000 * seconds, 1]])
+      durations.push({ ms, count: (count * calls) / total })
+  }
+  if (durations.length === 0) return []
+  durations.sort((a, b) => a.ms - b.ms)
+  return shares.map((share) => {
+    let left = share * countOf(durations)
+    return Math.round(durations.find(({ count }) => (left -= count) < 1e-6)?.ms ?? Infinity)
+  })
 }

@@ -1,4 +1,5 @@
 import { facts } from '@restate-preflight/core'
+import { collectedAt, ofCluster, verdictsIn, withFacts } from '@restate-preflight/core/host'
 import { failingCalls, invocations, openCalls } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { released } from '@restate-preflight/testkit/traffic'
@@ -86,4 +87,15 @@ it('estimates the ended calls of a sample, and counts all open calls', () => {
     open: 103,
     isEstimate: true,
   })
+})
+
+it('judges the copies of a snapshot once, unless they have other limits', () => {
+  const snapshot = snapshotOf(calls(20, [0, 60], retried))
+  const off = collectedAt([{ service: null, handler: null, isOff: true }], snapshot.endedAt)
+  const verdicts = verdictsIn(snapshot)
+  expect(verdictsIn(withFacts(snapshot, ofCluster(facts.etcdLimit, collectedAt(1, snapshot.endedAt))))).toBe(
+    verdicts,
+  )
+  const limited = verdictsIn(withFacts(snapshot, ofCluster(facts.outageLimits, off)))
+  expect([verdicts, limited]).toMatchObject([[{ rule: 'many-retried' }], [{ rule: 'off' }]])
 })

@@ -5,7 +5,13 @@ import { thresholds } from './thresholds.ts'
 /** The calls of one moment, or of a time in which their order is not known. Its counts can be fractions. */
 export interface Slice {
   readonly ageSeconds: number
-  readonly parts: readonly { readonly group: CallGroup; readonly count: number }[]
+  readonly parts: readonly Part[]
+}
+
+/** Some calls of a group. */
+interface Part {
+  readonly group: CallGroup
+  readonly count: number
 }
 
 /** A slice whose calls are counted as good or bad. */
@@ -17,26 +23,34 @@ export const seriesOf = (
   by: 'started' | 'changed' | ((group: CallGroup) => Ages),
 ): readonly Slice[] => {
   const agesOf = typeof by === 'function' ? by : (group: CallGroup) => group[by]
-  const ages = [...new Set(groups.flatMap(agesOf))].sort((a, b) => b - a)
+  const distinct = new Set<number>()
+  for (const group of groups) for (const age of agesOf(group)) distinct.add(age)
+  const ages = [...distinct].sort((a, b) => b - a)
+  const partsByAge = new Map<number, Part[]>()
+  const add = (age: number, group: CallGroup, count: number): void => {
+    if (count <= 0) return
+    const parts = partsByAge.get(age)
+    if (parts === undefined) partsByAge.set(age, [{ group, count }])
+    else parts.push({ group, count })
+  }
   const positions = new Map(ages.map((age, index) => [age, index]))
-  const parts = groups.flatMap((group) => {
+  for (const group of groups) {
     const [oldest, newest] = agesOf(group)
-    if (oldest <= newest || group.count < 2) return { group, count: group.count, age: oldest }
-    const within = ages.slice(positions.get(oldest), (positions.get(newest) ?? 0) + 1)
-    const between = within.slice(1).map((to, index) => {
-      const from = within[index] ?? to
-      return { group, count: ((group.count - 2) * (from - to)) / (oldest - newest), age: (from + to) / 2 }
-    })
-    return [{ group, count: 1, age: oldest }, ...between, { group, count: 1, age: newest }]
-  })
-  return [
-    ...Map.groupBy(
-      parts.filter(({ count }) => count > 0),
-      ({ age }) => age,
-    ),
-  ]
-    .map(([ageSeconds, own]) => ({ ageSeconds, parts: own }))
-    .sort((a, b) => b.ageSeconds - a.ageSeconds)
+    if (oldest <= newest || group.count < 2) {
+      add(oldest, group, group.count)
+      continue
+    }
+    add(oldest, group, 1)
+    for (let index = positions.get(oldest) ?? 0, from = oldest; from > newest;) {
+      const to = ages[++index] ?? newest
+      add((from + to) / 2, group, ((group.count - 2) * (from - to)) / (oldest - newest))
+      from = to
+    }
+    add(newest, group, 1)
+  }
+  return Array.from(partsByAge, ([ageSeconds, parts]) => ({ ageSeconds, parts })).sort(
+    (a, b) => b.ageSeconds - a.ageSeconds,
+  )
 }
 
 /** Whether these calls have not ended. */
