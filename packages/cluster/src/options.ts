@@ -62,6 +62,8 @@ export interface CollectOptions {
    * such fact, and no query has to show that the partitions answer. Default: a sample, where the server can provide one.
    */
   readonly calls?: 'all' | 'if-few' | 'none' | undefined
+  /** Count the ended calls only of these services, at least one. Their calls can wait for any open call, so all of those are read. Default: all. */
+  readonly services?: readonly string[] | undefined
   /** A release under test. The groups of calls are split at its time and at `splits`, a sample favors its services, and failed steps are looked up. */
   readonly release?:
     | { readonly since: string; readonly services: readonly string[]; readonly splits?: readonly string[] }

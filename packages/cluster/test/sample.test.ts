@@ -72,6 +72,13 @@ it(
     expect((await read({ release }).invocations()).open).toContainEqual(
       expect.objectContaining({ status: 'scheduled' }),
     )
+    for (const calls of [undefined, 'all'] as const) {
+      const ofCart = read({ services: ['Cart'], calls })
+      const { groups = [], sample } = await ofCart.outcomes()
+      expect(groups.filter(({ state }) => state === 'succeeded')).toMatchObject([{ service: 'Cart' }])
+      expect(sample).toEqual(calls === 'all' ? undefined : { calls: 1, retained: 1 })
+      expect(await ofCart.failingCalls()).toMatchObject([{ service: 'Mail', count: 12 }])
+    }
     expect(await read({ calls: 'all' }).outcomes()).not.toHaveProperty('sample')
     await expect(read({ calls: 'if-few' }).outcomes()).rejects.toMatchObject({ code: 'RP4023' })
   },

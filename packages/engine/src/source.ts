@@ -26,8 +26,9 @@ export interface CollectRequest {
   readonly silent?: ReadonlySet<string>
   /** Do not read the epochs of partitions together with the stored metadata, because no requested fact needs them. */
   readonly withoutEpochs?: boolean
-  /** Which calls to read if Restate stores many, and the release under test, as in `CollectOptions` of the package `cluster`. */
+  /** Which calls to read if Restate stores many, of which services, and the release under test, as in `CollectOptions` of the package `cluster`. */
   readonly calls?: 'all' | 'if-few' | 'none' | undefined
+  readonly services?: readonly string[] | undefined
   readonly release?: {
     readonly since: string
     readonly services: readonly string[]

@@ -1,3 +1,4 @@
+import { sqlText } from '@restate-preflight/core/host'
 import { durationSteps } from '@restate-preflight/core/model'
 import { waitingColumn } from './ended-waits.ts'
 import { maxRows } from './queries.ts'
@@ -17,6 +18,8 @@ export const vagueError = /closed request stream|connection is closed/
 /** Which calls the queries read. */
 export interface CallScope {
   readonly sample: Sample | undefined
+  /** As in `CollectOptions`. */
+  readonly services?: readonly string[] | undefined
   /** No row has calls from both sides of one of these times, which are in milliseconds since the epoch. */
   readonly splits: readonly number[]
   /** Whether the server has a scheduler, and shows what a running call waits for. */
@@ -36,7 +39,7 @@ export const countsQuery = (scope: CallScope): string => `-- restate-preflight: 
       SELECT *, ${nowMs} - changed AS age, coalesce(ended, ${nowMs}) - started AS took,
         CASE WHEN ended IS NULL THEN ${results.open} WHEN failure IS NULL THEN ${results.succeeded}
           WHEN failure IN (${cancellations}) THEN ${results.cancelled} ELSE ${results.failed} END AS result
-      FROM ${weighted(callsIn(scope, false), scope.sample)} WHERE is_sampled OR ended IS NULL
+      FROM ${weighted(callsIn(scope, false), scope.sample)} WHERE ${countsEnded(scope)} OR ended IS NULL
     ), bins AS (
       SELECT service, handler, deployment, status, invoked_by, caller, result, is_sampled,
         CASE WHEN result = ${results.open} THEN ${periods.recent} WHEN age >= ${windowSeconds * 1_000} THEN ${periods.earlier}
@@ -141,6 +144,9 @@ export const failedStep = `left(regexp_match(event, '"related_command_name":"((?
 export const maxIds = 10
 
 const openIds = `array_to_string(array_slice(array_agg(id) FILTER (WHERE ended IS NULL), 1, ${maxIds}), ' ')`
+
+const countsEnded = ({ services }: CallScope): string =>
+  services === undefined ? 'is_sampled' : `(is_sampled AND service IN (${services.map(sqlText).join(', ')}))`
 
 /** A sample of four calls that needs no memory. IDs are random. */
 const successIds = ({ listsSuccesses = false }: CallScope): string =>

@@ -12,7 +12,7 @@ import { chooseSample, deeperFactor, maxScanned, retainedIn, type Sample } from 
 import { readTimers } from './timers.ts'
 
 /** What to read, and from which server. */
-export interface CallSource extends Pick<CollectOptions, 'release'> {
+export interface CallSource extends Pick<CollectOptions, 'release' | 'services'> {
   readonly query: Query
   readonly version: string
   readonly deployments: readonly Deployment[]
@@ -55,7 +55,7 @@ export const readCalls = async (source: CallSource, sample?: Sample): Promise<Ca
 export const sampleCalls = async (source: CallSource): Promise<CallRead> => {
   const { query, deployments, release } = source
   const services = new Set(deployments.flatMap((one) => one.services)).size
-  const focus = release?.services ?? []
+  const focus = release?.services ?? source.services ?? []
   const first = await readCalls(source, await chooseSample(query, { services, focus, isDeeper: false }))
   if (first.sample === undefined) return first
   const { sampled, unsampled } = callGroupsIn(first.counts, await first.open(), deployments, first.nowMs)
@@ -69,6 +69,7 @@ export const sampleCalls = async (source: CallSource): Promise<CallRead> => {
       ),
     )
     .map(({ service }) => service)
+    .filter((service) => source.services?.includes(service) ?? true)
   if (doubted.length === 0) return first
   if (retainedIn(first.sample) <= deeperFactor * maxScanned) return readCalls(source)
   const plan = { services, focus: [...new Set([...focus, ...doubted])], isDeeper: true }

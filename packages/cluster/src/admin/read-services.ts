@@ -66,7 +66,7 @@ export const withPartitionsAnswer = (
 export const serviceReads = (
   client: AdminClient,
   api: AdminApi,
-  { calls, release }: CollectOptions,
+  { calls, release, services: wanted }: CollectOptions,
   signal: AbortSignal,
 ): ServiceReads => {
   const query = <Row>(sql: string) => rowsOf<Row>(client, sql, signal)
@@ -94,10 +94,18 @@ export const serviceReads = (
       hasScheduler,
       splits: [...new Set(times.map(Date.parse))],
       sample,
+      services: wanted,
       listsIds: hasCounters && (!isLarge || sample !== undefined),
       listsSuccesses: release !== undefined,
     })
-    const source = { query, version: api.version, deployments: registered, release, scopeOf }
+    const source = {
+      query,
+      version: api.version,
+      deployments: registered,
+      release,
+      services: wanted,
+      scopeOf,
+    }
     // Even without calls, the counts cost the servers as much as the rest of a check.
     if (amount === 'none')
       return { source, sample: undefined, counts: [], nowMs: 0, open: async () => undefined }
@@ -140,7 +148,7 @@ export const serviceReads = (
         now: rows.length === 0 ? null : instantOf(nowMs),
         windowSeconds,
         groups: await withPositions(groups, (sql) => client.query(sql, signal), api.version),
-        ...(sample && { sample: { calls: ended, retained: retainedIn(sample) } }),
+        ...(sample && { sample: { calls: ended, retained: retainedIn(sample, wanted) } }),
         handlers: outcomesIn(estimated, (await open()) ?? [], nowMs),
         ...(release && { failedSteps: await readFailedSteps(tested, Date.parse(release.since), query) }),
         ...(stoppedLoops.length > 0 && { stoppedLoops }),

@@ -72,9 +72,11 @@ export const chooseSample = async (query: Query, plan: SamplePlan): Promise<Samp
   }
 }
 
-/** The ended calls of all services. */
-export const retainedIn = ({ retained }: Sample): number =>
-  [...retained.values()].reduce((sum, count) => sum + count, 0)
+/** The ended calls of these services, by default of all. */
+export const retainedIn = (
+  { retained }: Sample,
+  services: readonly string[] = [...retained.keys()],
+): number => services.reduce((sum, service) => sum + (retained.get(service) ?? 0), 0)
 
 /** These calls with the column `weight`. */
 export const weighted = (calls: string, sample: Sample | undefined): string => {

@@ -50,7 +50,11 @@ export const showCalls = async (places: readonly CallPlace[], input: CallsInput)
   // These are only queried if the counts suggest them, and earlier snapshots can lack them.
   const blocked = [facts.deadlockedCalls, facts.callsWithoutSlot]
   const { source, signal } = input
-  const snapshot = await source.collect({ ...fullRequest([...everyRunReads, ...needs, ...blocked]), signal })
+  const snapshot = await source.collect({
+    ...fullRequest([...everyRunReads, ...needs, ...blocked]),
+    services: listServices(places),
+    signal,
+  })
   const [error, api, all] = [errorIn(snapshot, needs), valueOf(snapshot, facts.adminApi), trafficOf(snapshot)]
   if (error !== null || api === undefined || all === undefined) return emptyReport(snapshot, error, input)
   const unknown = places.find((place) => hasName(place) && !all.handlers.some((one) => isAt(one, place)))
@@ -121,6 +125,12 @@ type Needs = readonly FactDefinition<unknown, 'cluster'>[]
 const registry: Needs = [facts.adminApi, facts.deployments, facts.services]
 
 const hasName = ({ service, handler }: CallPlace): boolean => (service ?? handler) !== undefined
+
+/** Undefined unless each place names its service. */
+const listServices = (places: readonly CallPlace[]): readonly string[] | undefined => {
+  const named = places.flatMap(({ service }) => service ?? [])
+  return named.length > 0 && named.length === places.length ? [...new Set(named)] : undefined
+}
 
 /** The parts of a query that the latest deployments can take: one for each of their service protocols. */
 const movableOf = (query: CallQuery, snapshot: Snapshot): readonly CallQuery[] => {
