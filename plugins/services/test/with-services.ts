@@ -92,3 +92,31 @@ export const firstBatchWith = (
   withGroups([12, 'running', [300, 200], { deployment: null }]).change(facts.services, (all) =>
     all.map((one) => ({ ...one, ...timeouts })),
   )
+
+/** A fifth of the calls waited before the release, and all do since. */
+export const withMoreWaits = (): ClusterBuilder =>
+  withGroups(
+    [80, 'succeeded', [600, 30], { deployment: 'dp_0' }],
+    [20, 'waiting', [600, 30], { deployment: 'dp_0' }],
+    [30, 'waiting', [19, 3]],
+  ).change(facts.outcomes, (all) => ({ ...all, now }))
+
+/** The last call of a loop has failed. */
+export const withStoppedLoop = (): ClusterBuilder =>
+  withGroups([26, 'succeeded', [50_100, 50_001]], [1, 'failed', [50_000, 50_000]]).change(
+    facts.outcomes,
+    (all) => ({
+      ...all,
+      stoppedLoops: [
+        {
+          service: 'Cart',
+          handler: 'add',
+          count: 1,
+          status: 500,
+          example: 'inv_1',
+          reason: '[500] no price',
+          seconds: 50_000,
+        },
+      ],
+    }),
+  )

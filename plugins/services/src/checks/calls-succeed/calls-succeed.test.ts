@@ -20,7 +20,9 @@ import {
   withCart,
   withFailing,
   withGroups,
+  withMoreWaits,
   withOutcomes,
+  withStoppedLoop,
 } from '../../../test/with-services.ts'
 import { callsSucceed } from './calls-succeed.ts'
 
@@ -40,25 +42,6 @@ const working = [300, 'succeeded', [600, 1]] as const
 const retrying = (status: number, ages: Ages) =>
   [1, 'retrying', ages, { error: { status, code: 'RT0007', reason: 'not ready', kind: 0 } }] as const
 const forLong = [failingCalls({ code: 'RT0007', oldestSeconds: 500 })]
-
-const withStoppedLoop = () =>
-  withGroups([26, 'succeeded', [50_100, 50_001]], [1, 'failed', [50_000, 50_000]]).change(
-    facts.outcomes,
-    (all) => ({
-      ...all,
-      stoppedLoops: [
-        {
-          service: 'Cart',
-          handler: 'add',
-          count: 1,
-          status: 500,
-          example: 'inv_1',
-          reason: '[500] no price',
-          seconds: 50_000,
-        },
-      ],
-    }),
-  )
 
 checkTester(callsSucceed, {
   passes: [
@@ -145,15 +128,7 @@ checkTester(callsSucceed, {
           ),
         ],
         ['hanging', 'medium', withGroups([900, 'succeeded', [900, 1]], [4, 'waiting', [400, 100]])],
-        [
-          'more-waits',
-          'medium',
-          withGroups(
-            [80, 'succeeded', [600, 30], { deployment: 'dp_0' }],
-            [20, 'waiting', [600, 30], { deployment: 'dp_0' }],
-            [30, 'waiting', [19, 3]],
-          ).change(facts.outcomes, (all) => ({ ...all, now })),
-        ],
+        ['more-waits', 'medium', withMoreWaits()],
         ['loop-stopped', 'medium', withStoppedLoop()],
         ['new-delay', 'medium', withGroups(working, [3, 'running', [40, 5]])],
         ['few-succeed', 'medium', withGroups([2, 'failed', [60, 1]])],
