@@ -261,6 +261,7 @@ describe('the metadata of a real cluster', () => {
         node: expect.stringMatching(/^N\d$/) as unknown,
         value: { version: 2 },
       },
+      { fact: 'metadata.logs' },
     ])
   })
 

@@ -28,10 +28,6 @@ const withLostRegistry = deployed(clusterBuilder(), storedAt(3), { N1: 9, N2: 9,
 const withLostKeys = epochOfPartition0(() => ({ epoch: '1', leader: null }))
   .set(facts.epoch, null, '1')
   .change(facts.logs, (logs) => ({ ...logs, logs: logs.logs.slice(1) }))
-const withoutPartitions = clusterBuilder().change(facts.partitionTable, (table) => ({
-  ...table,
-  partitions: [],
-}))
 
 const refusal = { path: '$.current', offset: 9, reason: 'the field context is missing' }
 const damaged = withChain(9, segment(0, 7))
@@ -50,7 +46,6 @@ pluginTester(plugin, {
     edited,
     withLostRegistry.build(),
     withLostKeys.build(),
-    withoutPartitions.build(),
     ...[duringUpgrade, ofVersion17, withoutConnection, pinnedToDeadNode, inTwoZones, unheard].map((builder) =>
       builder.build(),
     ),

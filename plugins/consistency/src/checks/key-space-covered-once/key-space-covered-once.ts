@@ -40,11 +40,10 @@ export const keySpaceCoveredOnce = defineCheck({
   run({ facts, available, report, notApplicable }) {
     const { partitions } = facts.table
     // Only a running partition creates a log.
-    const hasLogs = (): boolean =>
-      available('logs')
-        .values()
-        .some(({ logs }) => logs.length > 0)
-    if (partitions.length === 0 && !hasLogs()) return notApplicable('the cluster has no partitions')
+    const hadPartitions = available('logs')
+      .values()
+      .some(({ logs }) => logs.length > 0)
+    if (partitions.length === 0 && !hadPartitions) return notApplicable('the cluster has no partitions')
     for (const fault of faultsOf(partitions)) {
       const targets = fault.ids.map((id): Target => ({ kind: 'partition', id: String(id) }))
       report(fault.kind, { ranges: describe(fault) }, targets.length === 0 ? {} : { targets })
