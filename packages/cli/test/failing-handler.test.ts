@@ -23,6 +23,7 @@ const queue = group(30, 'behind-failure', [40, 10])
 
 it.each([
   ['is being retried', error, [holder({ status: 'retrying' })], []],
+  ['is paused', error, [holder({ status: 'paused' })], []],
   ['has not started', '', [], [group(1, 'unstarted', [41, 41])]],
 ])('says once that the call that holds a key %s, after its error', async (state, start, failing, groups) => {
   const report = await reportOn(
