@@ -113,6 +113,15 @@ describe.for([
   })
 })
 
+it('counts the earlier waits that Restate 1.6 shows as retried after two restarts', async () => {
+  const interrupted: Behavior = { takes: Infinity, open: 'retrying', shows: { erredSeconds: 60 } }
+  const all = [arrive(-200, -100, 5, interrupted), arrive(-100, 0, 5), arrive(0, 30, 1)]
+  expect(await watched(all, { from: 20, forMs: 0 })).toMatchObject({
+    exitCode: 3,
+    because: expect.stringContaining('"review" than before'),
+  })
+})
+
 describe('a new approval step', () => {
   const withDuration = (all: readonly Call[], durationSeconds: number) =>
     watched([], {

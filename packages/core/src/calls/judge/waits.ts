@@ -143,12 +143,13 @@ const measureShares = (
   }
 }
 
-/** An ended call does not show whether it has waited, and neither does one that has just moved on. */
+/** An ended call does not show whether it has waited, and neither does one that has just moved on, or that restarts have interrupted. */
 const hasWaited = (group: CallGroup, seconds: number, subject: Subject): boolean =>
   group.seconds - (group.timerSeconds ?? 0) >= seconds &&
   (!isOpen(group) ||
     subject.open.all.has(group) ||
     isUnanswered(group, subject) ||
+    (group.state === 'retrying' && group.seconds - (group.erredSeconds ?? Infinity) >= seconds) ||
     (isAtWork(group) && changedAgo(group).oldest < seconds))
 
 /** If so many calls wait that none can be late, only their share shows the calls that hang in a step. */
