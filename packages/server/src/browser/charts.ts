@@ -30,15 +30,27 @@ export const drawCharts = (): void => {
     const { points = '[[],[],[]]', axis = '' } = element.dataset
     const drawn = charts.get(element)
     // A refresh of the page has replaced the value under the pointer with the latest one.
-    const { left = -1, top = -1 } = drawn?.chart.over.matches(':hover') === true ? drawn.chart.cursor : {}
-    if (drawn?.data === points + axis && left < 0) continue
+    const hasCursor = (drawn?.chart.cursor.left ?? -1) >= 0
+    if (drawn?.data === points + axis && !hasCursor) continue
     const [times, values, texts] = JSON.parse(points) as [number[], number[], (string | null)[]]
     drawn?.chart.destroy()
     const chart = new UPlot(optionsOf(element, values, texts), [times, values], element)
     charts.set(element, { data: points + axis, chart })
     // uPlot draws in a microtask.
-    if (left >= 0) queueMicrotask(() => chart.setCursor({ left, top }))
+    if (hasCursor) queueMicrotask(() => followPointer(chart))
   }
+}
+
+/** `:hover` does not match an element that an update has just drawn or moved. */
+let pointer = { x: -1, y: -1 }
+document.addEventListener('pointermove', ({ clientX, clientY }) => (pointer = { x: clientX, y: clientY }))
+
+const followPointer = (chart: UPlot): void => {
+  const { x, y, width, height } = chart.over.getBoundingClientRect()
+  const [left, top] = [pointer.x - x, pointer.y - y]
+  // The position of the pointer is rounded.
+  if (left > -1 && left <= width && top >= 0 && top <= height)
+    chart.setCursor({ left: Math.max(left, 0), top })
 }
 
 const optionsOf = (

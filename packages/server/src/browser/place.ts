@@ -82,9 +82,11 @@ const saveScroll = (): Restore => {
   const visible = all.filter(({ box }) => box.top >= 0 && box.top < innerHeight)
   const around = all.filter(({ box }) => box.top < 0 && box.bottom > 0).slice(-1)
   const focused = findFocus()?.closest('[id]')?.id
+  const pointed = document.querySelector('.chart:hover')?.id
   const isAtTop = scrollY === 0
   return () => {
-    const groups = [visible.filter(({ id }) => id === focused), visible.slice(0, maxAnchors), around]
+    const used = [pointed, focused].map((own) => visible.filter(({ id }) => id === own))
+    const groups = [...used, visible.slice(0, maxAnchors), around]
     const [shifts = []] = groups.map(shiftsOf).filter(({ length }) => length > 0)
     const shift = shifts[Math.floor((shifts.length - 1) / 2)] ?? 0
     if (!isAtTop && shift !== 0) scrollBy(0, shift)
