@@ -52,13 +52,13 @@ const measureSize = async (scale: number, days: number): Promise<Costs> => {
   const costs = new Map<string, Cost>()
   for (const line of listLines(site, `${days}d`, run)) {
     const { args, name = args.split(' -')[0] ?? '' } = line
-    if (isChosen(name)) costs.set(name, await measureLine(line, cwd, rounds))
+    if (isChosen(name)) costs.set(name, await measureLine(line, cwd, line.isLong === true ? 1 : rounds))
   }
   return isChosen('page') ? new Map([...costs, ...(await measurePages(cwd, `${days}d`, rounds))]) : costs
 }
 
 const printTable = (usual: Costs, large: Costs): void => {
-  console.log('| command or page | seconds | CPU seconds | ratio | MB | Restate’s tool, seconds |')
+  console.log("| command or page | seconds | CPU seconds | ratio | MB | Restate's tool, seconds |")
   console.log('| --- | --: | --: | --: | --: | --: |')
   for (const [name, small] of usual) {
     const both = [small, large.get(name) ?? small] as const
@@ -77,7 +77,7 @@ const printTable = (usual: Costs, large: Costs): void => {
 }
 
 /** The recorded ratios of CPU time that miss their goal. */
-const missed: Readonly<Record<string, number>> = { trend: 3.5, 'page: cluster': 3.8 }
+const missed: Readonly<Record<string, number>> = { trend: 3.3, 'page: cluster': 3.8 }
 
 const printGoals = (large: Costs): void => {
   const cpuOf = (name: string): number => large.get(name)?.cpuSeconds ?? NaN
@@ -99,7 +99,12 @@ const printGoals = (large: Costs): void => {
       value: cpuOf('check --from, with both') / parts,
       goal: 1.5,
     },
-    { figure: 'calls of one handler ÷ all', value: cpuOf('calls Service0/add') / cpuOf('calls'), goal: 0.33 },
+    {
+      figure: 'calls of one handler ÷ all',
+      value: cpuOf('calls Service0/add') / cpuOf('calls'),
+      goal: 0.33,
+      recorded: 0.51,
+    },
     { figure: 'MB of serve', value: Math.max(...pages.map(megabytesOf)), goal: 512 },
   ]
   printFigures(...figures.filter(({ value }) => Number.isFinite(value)))

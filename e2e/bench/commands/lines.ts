@@ -16,6 +16,8 @@ export interface Line {
   readonly exitCode?: number
   /** Restate's own command for the same answer. */
   readonly peer?: CommandLine
+  /** Whether it takes so long that it runs only once. */
+  readonly isLong?: boolean
   /** A file or folder that the command writes. It is deleted before each run. */
   readonly writes?: string
   /** The file that is copied to `writes` before each run. */
@@ -80,7 +82,7 @@ export const listLines = (
     { args: `can-i remove n3 ${at}`, exitCode: 5 },
     { args: `can-i upgrade n3 --to ${defaultVersion} ${at}` },
     {
-      args: `can-i configure restate.toml --server ${serverBinary(defaultVersion)}`,
+      args: `can-i configure restate.toml --config rules.yaml --server ${serverBinary(defaultVersion)}`,
       name: 'can-i configure',
     },
     { args: `plan rolling-restart ${at}` },
@@ -108,8 +110,8 @@ export const listLines = (
     { args: `history show ${run}`, name: 'history show' },
     { args: `history --last ${period}` },
     { args: `history diff ${period}`, name: 'history diff' },
-    { args: 'history export' },
-    { args: 'history copy history.db copy.db', name: 'history copy', writes: 'copy.db' },
+    { args: 'history export', isLong: true },
+    { args: 'history copy history.db copy.db', name: 'history copy', writes: 'copy.db', isLong: true },
     { args: 'history copy history.db copy.db', name: 'history copy, again' },
     { args: 'trend service-call-rate --last 24h', name: 'trend, a day' },
     { args: `trend service-call-rate --last ${period}`, name: 'trend, everything' },
