@@ -6,7 +6,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
-readonly BASE=node:24-slim IMAGE=restate-preflight:proof
+readonly BASE=node:26-slim IMAGE=restate-preflight:proof
 
 # shellcheck disable=SC2086 # One argument for each tool and library.
 make_base() {
@@ -14,8 +14,8 @@ make_base() {
   mkdir -p "$root"/tmp "$root"/usr/local/{bin,lib}
   local node libraries tools='/bin/sh /bin/mkdir /bin/chown'
   node=$(node -p process.execPath)
-  libraries=$(ldd "$node" $tools | grep -o '/lib[^ ]*' | sort -u)
-  cp -L --parents $tools /etc/ssl/certs/ca-certificates.crt $libraries "$root"
+  libraries=$(ldd "$node" $tools | grep -o '/[^ :]*' | grep -F .so | sort -u)
+  cp -L --parents $tools /etc/ld.so.cache /etc/ssl/certs/ca-certificates.crt $libraries "$root"
   cp "$node" "$root/usr/local/bin/node"
   cp -r "$(dirname "$(realpath "$(command -v npm)")")/.." "$root/usr/local/lib/npm"
   printf '#!/bin/sh\nexec node /usr/local/lib/npm/bin/npm-cli.js "$@"\n' > "$root/usr/local/bin/npm"

@@ -1,4 +1,4 @@
-import { execa } from 'execa'
+import { findLibraries } from '../libraries.ts'
 
 interface Mount {
   readonly source: string
@@ -7,11 +7,9 @@ interface Mount {
 }
 
 /** The Node.js of this machine with its libraries, and further paths. With these mounts, any image runs `process.execPath`. */
-export const mountsForNode = async (...paths: readonly string[]): Promise<Mount[]> => {
-  const libraries = (await execa('ldd', [process.execPath], { timeout: 60_000 })).stdout.match(/\/\S+/g) ?? []
-  return [process.execPath, ...libraries, ...paths].map((path) => ({
+export const mountsForNode = (...paths: readonly string[]): Mount[] =>
+  [process.execPath, ...findLibraries(process.execPath), ...paths].map((path) => ({
     source: path,
     target: path,
     mode: 'ro',
   }))
-}

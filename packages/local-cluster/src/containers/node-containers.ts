@@ -28,7 +28,7 @@ export const startContainers = async ({
 }: NodeContainers): Promise<string> => {
   const machine = await new OwnContainer(image, workspace, `${plan.name}.machine`)
     .withAddress(network, ip)
-    .withBindMounts(await mountsForNode())
+    .withBindMounts(mountsForNode())
     .withEntrypoint([process.execPath, '--eval', 'setInterval(() => {}, 2 ** 30)'])
     .start()
   const server = await new OwnContainer(image, workspace, plan.name)

@@ -37,7 +37,7 @@ export const startServiceContainer = async (
     .withAutoCleanup(false)
     .withLabels(Config.Labels)
     .withNetworkMode(network)
-    .withBindMounts(await mountsForNode(modules, dirname(script)))
+    .withBindMounts(mountsForNode(modules, dirname(script)))
     .withEntrypoint([process.execPath, script])
     .withEnvironment({ ...env })
     .withWaitStrategy(Wait.forLogMessage(/^ready/))

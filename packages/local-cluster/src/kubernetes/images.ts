@@ -6,6 +6,7 @@ import { pipeline } from 'node:stream/promises'
 import { rootCertificates } from 'node:tls'
 import { execa, execaSync } from 'execa'
 import { restatectlBinary, serverBinary } from '../binaries.ts'
+import { findLibraries } from '../libraries.ts'
 import type { ServerVersion } from '../versions.ts'
 import { ctrOf, pauseImage, type WorkerMachine } from './worker.ts'
 
@@ -53,11 +54,10 @@ export const preflightImage = (cli: string): Image => {
   }
 }
 
-/** A program with its shared libraries. For a static program, `ldd` fails and lists none. */
-const withLibraries = (path: string, program: string): Image['files'] => {
-  const libraries = execaSync('ldd', [program], { reject: false }).stdout.match(/\/\S+/g) ?? []
-  return { [path]: program, ...Object.fromEntries(libraries.map((library) => [library, library])) }
-}
+const withLibraries = (path: string, program: string): Image['files'] => ({
+  [path]: program,
+  ...Object.fromEntries(findLibraries(program).map((library) => [library, library])),
+})
 
 /** Builds an image in the format of `docker save`, and gives it to the containerd of a machine unless that has its name. */
 export const importImage = async (image: Image, worker: WorkerMachine): Promise<void> => {
