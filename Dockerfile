@@ -1,11 +1,11 @@
 # Builds an image with restate-preflight from this repository: docker build -t registry.example/restate-preflight:0.1.9 .
-FROM node:24-slim AS build
+FROM node:26-slim AS build
 WORKDIR /source
 COPY . .
 RUN npm ci --ignore-scripts --workspace=packages/cli
 RUN cd packages/cli && node esbuild.config.mjs
 
-FROM node:24-slim
+FROM node:26-slim
 WORKDIR /restate-preflight
 COPY --from=build /source/packages/cli/package.json /source/packages/cli/oclif.manifest.json ./
 COPY --from=build /source/packages/cli/bin bin

@@ -12,7 +12,9 @@ import { fileURLToPath } from 'node:url'
 import { setOutputs } from './outputs.mjs'
 
 const limitMs = 600_000
-const neededNode = 24
+const neededNode = 26
+/** The newest version for which npm has a package for each platform. */
+const installedNode = '26.10.0'
 
 const repository = fileURLToPath(new URL('..', import.meta.url))
 
@@ -68,8 +70,7 @@ if (!existsSync(complete)) {
   mkdirSync(folder)
   // Since version 12, npm only runs the scripts of packages that are listed here. The one of `node` downloads the program.
   writeFileSync(join(folder, 'package.json'), '{"private":true,"allowScripts":{"node":true}}\n')
-  if (Number(versions.node.split('.')[0]) < neededNode)
-    install(`node@${manifestOf(repository).devDependencies.node}`)
+  if (Number(versions.node.split('.')[0]) < neededNode) install(`node@${installedNode}`)
   install(named ?? build())
   writeFileSync(complete, '')
 }

@@ -1,7 +1,7 @@
 /**
  * `node tools/set-up.mjs TASK [NAME] [--no-build] [OPTION…]`: installs what package-lock.json pins where that has not been done, runs what
- * a task of tasks.mjs needs, and then the task with the options. `--no-build` runs only the task. It runs on any Node ≥ 20 and imports
- * no package: on a fresh clone there is none yet. The tasks see the pinned Node 24, which `npm ci` puts into node_modules/.bin.
+ * a task of tasks.mjs needs, and then the task with the options. `--no-build` runs only the task. It imports no package: on a
+ * fresh clone there is none yet.
  *
  * The npm scripts start this file with `exec`, because after Ctrl-C, a shell in between would end before the servers are stopped. Only
  * `release` does without it: it starts no server, and must run on Windows.
@@ -18,16 +18,17 @@ const installTimeoutMs = 10 * 60_000
 const maxInstalls = 3
 const installedLock = 'node_modules/.package-lock.json'
 const isWindows = process.platform === 'win32'
-/** Folders with pinned programs. On Windows, `.bin` has only a batch file for Node.js. programs.sh installs into the last folder. */
-const pinned = isWindows
-  ? [join(root, 'node_modules/node/bin'), join(root, 'node_modules/.bin')]
-  : [join(root, 'node_modules/.bin'), '/opt/restate-preflight-programs/bin']
+/** Folders with pinned programs. programs.sh installs into the last one. */
+const pinned = [join(root, 'node_modules/.bin'), '/opt/restate-preflight-programs/bin']
 const env = { ...process.env, PATH: [...pinned, process.env.PATH].join(delimiter) }
 /** Tasks start thousands of processes that load the same code. */
 const compileCache = join(root, 'node_modules/.cache/compiled')
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP']
 /** EX_USAGE. Proofs exit with 2 after a false pass. */
 const usageExitCode = 64
+
+if (Number.parseInt(process.versions.node) < 26)
+  fail(1, `set-up: this needs Node.js 26 or later, and has ${process.versions.node}.`)
 
 const args = process.argv.slice(2)
 const cliAt = args.indexOf('--cli')

@@ -54,8 +54,7 @@ jobs:
           name: package
       - uses: actions/setup-node@v5
         with:
-          # Its npm supports trusted publishing.
-          node-version: '>=24.5.0 <25'
+          node-version: 26
       - name: Publish to npm
         env:
           DIST_TAG: ${{ contains(github.ref_name, '-') && 'next' || 'latest' }}

@@ -45,6 +45,6 @@ jobs:
       - if: matrix.step == 'sdks' || matrix.step == 'recipes' || matrix.step == 'short'
         uses: actions/setup-python@v6
         with:
-          python-version: '3.11'
+          python-version-file: .python-version
       # Kubernetes, small disks and cut links need root.
       - run: sudo --preserve-env env "PATH=$PATH" .ci/weekly ${{ matrix.step }}

@@ -14,14 +14,14 @@ const files = globSync('*/{src,test}/**/*.test.ts', { cwd: packages }).filter((f
   readFileSync(join(packages, file), 'utf8').includes("process.env['FUZZ']"),
 )
 const vitest = join(import.meta.dirname, '../../node_modules/vitest/vitest.mjs')
-const parameters = { seed, numRuns: Number.MAX_SAFE_INTEGER, interruptAfterTimeLimit: seconds * 1_000 }
+const parameters = { seed, numRuns: Number.MAX_SAFE_INTEGER }
 
 console.log(`Seed ${seed}, ${seconds} s for each property in ${files.length} files`)
 const failed = files.filter((file) => {
   const [name = '', ...path] = file.split(sep)
   const { status } = spawnSync(process.execPath, [vitest, 'run', '--testTimeout=0', path.join('/')], {
     cwd: join(packages, name),
-    env: { ...process.env, FUZZ: JSON.stringify(parameters) },
+    env: { ...process.env, FUZZ: JSON.stringify(parameters), PROPERTY_SECONDS: String(seconds) },
     stdio: 'inherit',
     // A parser that never returns cannot be interrupted from inside its process.
     timeout: (seconds * 10 + 120) * 1_000,

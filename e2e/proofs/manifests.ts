@@ -22,7 +22,7 @@ import {
   startCluster,
 } from '@restate-preflight/local-cluster'
 import { object } from '@restatedev/restate-sdk'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { manifests } from './manifests/manifests.ts'
 
 const { values } = parseArgs({
@@ -82,7 +82,7 @@ const prove = async (version: ServerVersion): Promise<void> => {
 
   let refused = 0
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       manifests.map((manifest) => JSON.stringify(manifest)),
       async (text) => {
         served = text

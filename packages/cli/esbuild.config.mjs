@@ -12,16 +12,6 @@ import { thirdPartyLicenses } from './build/licenses.mjs'
 await rm('dist', { recursive: true, force: true })
 const bundles = [...(await bundleCommand()), ...(await bundleApi())]
 
-const olderNode = await build({
-  entryPoints: ['build/older-node.cjs'],
-  outfile: 'dist/older-node.cjs',
-  bundle: true,
-  minify: true,
-  platform: 'node',
-  metafile: true,
-  logLevel: 'warning',
-})
-
 // The script and the style of the dashboard of `serve`.
 const dashboard = await build({
   entryPoints: [
@@ -40,10 +30,7 @@ const dashboard = await build({
 
 await cp('../../LICENSE', 'dist/LICENSE')
 await cp('../../CHANGELOG.md', 'dist/CHANGELOG.md')
-await writeFile(
-  'dist/THIRD-PARTY-LICENSES.txt',
-  thirdPartyLicenses([...bundles, olderNode.metafile, dashboard.metafile]),
-)
+await writeFile('dist/THIRD-PARTY-LICENSES.txt', thirdPartyLicenses([...bundles, dashboard.metafile]))
 
 // With these, editors complete and check configuration and waiver files.
 await mkdir('dist/schema')

@@ -29,7 +29,7 @@ export const factTypes = (root: string): FactTypes => {
     strict: true,
     exactOptionalPropertyTypes: true,
     module: ts.ModuleKind.NodeNext,
-    lib: ['lib.es2024.d.ts'],
+    lib: ['lib.esnext.d.ts'],
     types: [],
   })
   const checker = program.getTypeChecker()

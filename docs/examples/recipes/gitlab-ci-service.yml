@@ -14,7 +14,7 @@ start:
 
 preflight:
   stage: gate
-  image: node:24
+  image: node:26
   before_script: &install-plugins
     - if [ -f package-lock.json ]; then npm ci; fi
   script:
@@ -25,14 +25,14 @@ preflight:
 
 register:
   stage: register
-  image: node:24
+  image: node:26
   script:
     - npx --yes @restatedev/restate deployments register --yes "$SERVICE_URL"
 
 # Exit code 1 rolls back. After any other failure, the release is still live. The old deployment stays in both cases.
 verify:
   stage: verify
-  image: node:24
+  image: node:26
   before_script: *install-plugins
   script:
     - |
@@ -50,7 +50,7 @@ verify:
 # Afterwards, stop the endpoint of the old deployment.
 remove:
   stage: remove
-  image: node:24
+  image: node:26
   before_script: *install-plugins
   script:
     - |

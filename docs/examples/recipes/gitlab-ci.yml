@@ -4,7 +4,7 @@ stages: [gate, deploy]
 
 preflight:
   stage: gate
-  image: node:24
+  image: node:26
   variables:
     RESTATE_PREFLIGHT_ADDRESS: http://restate.internal:5122
   before_script:

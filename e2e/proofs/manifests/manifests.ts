@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 /** Mostly one of the usual values, and rarely an odd one. Whether Restate accepts an odd one is observed, not declared here. */
 const mostly = (usual: readonly unknown[], odd: readonly unknown[], weight = 60): fc.Arbitrary<unknown> =>

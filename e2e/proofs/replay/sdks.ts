@@ -13,7 +13,8 @@ const packages: Readonly<Record<string, () => Promise<unknown>>> = {
   '1.12': () => import('restate-sdk-1-12'),
   '1.14': () => import('restate-sdk-1-14'),
   '1.16': () => import('restate-sdk-1-16'),
-  '1.17': () => import('@restatedev/restate-sdk'),
+  '1.17': () => import('restate-sdk-1-17'),
+  '1.18': () => import('@restatedev/restate-sdk'),
 }
 
 export const loadSdk = async (version: string): Promise<Sdk> => {

@@ -9,7 +9,6 @@ import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { eventually } from '../../src/eventually.ts'
 import { apartFromPace, binary, check, findingOf, preflight, stepsText } from '../../src/preflight.ts'
 import { patientGossip } from '../gate/healthy-setups.ts'
-import { installNode, nodeVersions } from '../releases/installation.ts'
 
 const key = 'schema_registry'
 const token = 'hunter2'
@@ -17,25 +16,20 @@ const compressing = { RESTATE_EXPERIMENTAL_ENABLE_SCHEMA_BILROST_ENCODING: 'true
 const resources = new AsyncDisposableStack()
 let cluster: LocalCluster
 let folder: string
-let oldestNode: { readonly PATH: string }
 
-const run = async (line: string, env: Readonly<Record<string, string>> = {}) => {
+const run = async (line: string) => {
   const args = [...line.split(' '), '-s', cluster.addresses.join()]
   if (/^(check|gate)/.test(line)) args.push(...apartFromPace)
   if (line === 'gate') args.push('--', 'true')
-  const { exitCode, stdout, stderr } = await preflight(args, { cwd: folder, env })
+  const { exitCode, stdout, stderr } = await preflight(args, { cwd: folder })
   const text = `${stdout} ${stderr}`.replaceAll(/\s+/g, ' ')
   // The second form is that of a hex dump.
   expect(text).not.toMatch(new RegExp(`${token}|28 b5 2f fd`))
   return { exitCode, text }
 }
 
-const expectExit = async (
-  expected: number,
-  line: string,
-  env?: Readonly<Record<string, string>>,
-): Promise<string> => {
-  const { exitCode, text } = await run(line, env)
+const expectExit = async (expected: number, line: string): Promise<string> => {
+  const { exitCode, text } = await run(line)
   expect(exitCode, `${line}: ${text}`).toBe(expected)
   return text
 }
@@ -55,7 +49,6 @@ beforeAll(async () => {
   folder = resources.use(await mkdtempDisposable(join(tmpdir(), 'preflight-registry-'))).path
   cluster = resources.use(await startCluster({ driver: 'processes', env: patientGossip }))
   await cluster.provision({ partitions: 2, partitionReplication: 3 })
-  oldestNode = await installNode(folder, nodeVersions[0])
   await cluster.waitUntilServing()
   await release('First', 'n1')
   await expectExit(0, audit)
@@ -72,23 +65,19 @@ it.for(['n1', 'n2', 'n3'])('passes after %s has got the switch', async (name) =>
 
   await expectExit(0, audit)
   await expectExit(0, 'gate')
-  await expectExit(0, 'check', oldestNode)
+  await expectExit(0, 'check')
   await expectExit(0, 'can-i restart n3 --wait 2m')
-  for (const env of [{}, oldestNode]) await expectExit(0, `metadata diff n3 --key ${key}`, env)
+  await expectExit(0, `metadata diff n3 --key ${key}`)
 })
 
-it('shows the codec, the size and the version, with and without Zstandard', async () => {
+it('shows the codec, the size and the version', async () => {
   const { version, bytes } = await readStored()
   const summary = `version ${version} · ${bytes.length} bytes · codec 8 (zstdBilrost)`
-  for (const env of [{}, oldestNode]) {
-    expect(await expectExit(0, `metadata get ${key}`, env)).toContain(summary)
-    expect(await expectExit(0, 'metadata list', env)).toContain(
-      `${version} ${bytes.length} zstdBilrost ${env === oldestNode ? 'not unpacked' : 'valid'}`,
-    )
-    const changes = await expectExit(1, 'metadata diff before.json', env)
-    expect(changes).toContain(summary)
-    expect(changes).toContain('codec 2 (flexbuffers)')
-  }
+  expect(await expectExit(0, `metadata get ${key}`)).toContain(summary)
+  expect(await expectExit(0, 'metadata list')).toContain(`${version} ${bytes.length} zstdBilrost valid`)
+  const changes = await expectExit(1, 'metadata diff before.json')
+  expect(changes).toContain(summary)
+  expect(changes).toContain('codec 2 (flexbuffers)')
 })
 
 it('keeps the token out of a capture', async () => {
@@ -102,8 +91,8 @@ it('gives a truncated value an F, and does not dump it', async ({ onTestFinished
   const good = await readStored()
   onTestFinished(() => cluster.putMetadata(key, good))
   await cluster.putMetadata(key, { ...good, bytes: good.bytes.subarray(0, -1) })
-  for (const env of [{}, oldestNode])
-    expect(await expectExit(1, 'check', env)).toMatch(/frame is cut off.*grade F/)
+
+  expect(await expectExit(1, 'check')).toMatch(/frame is cut off.*grade F/)
   await expectExit(1, `metadata get ${key} -o restatectl --no-redact`)
   await expectExit(5, 'can-i restart n1')
 })

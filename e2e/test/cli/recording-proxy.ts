@@ -21,7 +21,7 @@ export const startRecordingProxy = async (target: string): Promise<RecordingProx
   const open = (): ClientHttp2Session => connect(target).on('error', () => {})
   let upstream = open()
   const http2 = createServer()
-  http2.on('stream', (stream, headers) => {
+  http2.on('stream', (stream: ServerHttp2Stream, headers) => {
     paths.push(String(headers[':path']))
     // Nodes close connections that answer their pings too late, as on a busy machine.
     if (upstream.closed || upstream.destroyed) upstream = open()

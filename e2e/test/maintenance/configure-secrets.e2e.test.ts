@@ -1,7 +1,7 @@
 import { mkdtemp, readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { defaultVersion, serverBinary } from '@restate-preflight/local-cluster'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { fixture, preflight } from '../../src/preflight.ts'
 
@@ -52,7 +52,7 @@ const secrets = [
 
 it('prints no secret of a mistyped file, in any format', async () => {
   const formats = ['json', 'junit', 'markdown', 'github']
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.constantFrom(...forms),
     fc.constantFrom(...Object.values(mistakes)),
     fc.constantFrom(...secrets),

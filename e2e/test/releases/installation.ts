@@ -8,7 +8,7 @@ import { repository } from '../../src/action-runner.ts'
 export const installTimeoutMs = 900_000
 
 /** The versions of Node.js that users have, as npm names them. The first is the oldest that is supported. */
-export const nodeVersions = ['20.19.0', '22', '24', 'latest'] as const
+export const nodeVersions = ['26.0.0', 'latest'] as const
 
 /** Runs a step of an installation, and returns its output. */
 export const runIn = async (

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { cp, mkdtempDisposable } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import {
   type Developer,
   developerAt,
@@ -15,7 +15,7 @@ import { execa } from 'execa'
 import { afterAll, beforeAll, describe, expect, inject, it, onTestFinished, vi } from 'vitest'
 import { eventually } from '../../src/eventually.ts'
 import { installNode, nodeVersions, runIn } from './installation.ts'
-import { apartFromPace, fixture } from '../../src/preflight.ts'
+import { apartFromPace, binary, fixture } from '../../src/preflight.ts'
 import { isRepeat } from '../../src/versions-of-run.ts'
 
 const resources = new AsyncDisposableStack()
@@ -40,10 +40,9 @@ beforeAll(async () => {
 afterAll(() => resources.disposeAsync())
 
 // `latest` can fail without a change of ours.
-describe.each(nodeVersions.filter((version) => isRepeat === ['22', 'latest'].includes(version)))(
+describe.each(nodeVersions.filter((version) => isRepeat === (version === 'latest')))(
   'the package file, with Node.js %s',
   (version) => {
-    const isOldest = version === nodeVersions[0]
     const place = (name: string) => join(folder, version, name)
     const command = () => place('bin/restate-preflight')
     const server = () => ['-s', cluster.addresses.join()]
@@ -78,42 +77,44 @@ describe.each(nodeVersions.filter((version) => isRepeat === ['22', 'latest'].inc
       expect(await run('verify', '--min-calls', '1', ...server())).toMatchObject({ exitCode: 0 })
     })
 
-    const newer = [
+    const features = [
       ['a history', () => ['--record', '--history', place('history.db')], 0],
       ['a check in TypeScript', () => ['--config', place('project/restate-preflight.config.yaml')], 1],
     ] as const
 
-    if (isOldest)
-      it.each(newer)('names a command that works for %s', async (_, flags, exitCode) => {
-        const args = ['check', ...apartFromPace, ...server(), ...flags()]
-        const refused = await run(...args)
-        expect(refused).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('RP1041') })
-        const [npx = '', ...before] = /`(npx .*?)`/.exec(refused.stderr)?.[1]?.split(' ') ?? []
-        const PATH = `${place('bin')}:${env.PATH}`
-        const options = { cwd: folder, env: { ...env, PATH }, reject: false, timeout: 300_000 }
-        expect(await execa(npx, [...before, 'restate-preflight', ...args], options)).toMatchObject({
-          exitCode,
-        })
+    it.each(features)('has %s', async (_, flags, exitCode) => {
+      expect(await run('check', ...apartFromPace, ...server(), ...flags())).toMatchObject({
+        exitCode,
+        stderr: '',
       })
-    else {
-      it.each(newer)('has %s', async (_, flags, exitCode) => {
-        expect(await run('check', ...apartFromPace, ...server(), ...flags())).toMatchObject({
-          exitCode,
-          stderr: '',
-        })
-      })
+    })
 
-      it('serves the dashboard', async () => {
-        const args = ['serve', ...server(), '--history', place('serve.db'), '--listen', '127.0.0.1:0']
-        const serving = spawn(command(), args, { cwd: folder, env: { ...process.env, ...env } })
-        onTestFinished(() => void serving.kill())
-        let said = ''
-        for (const stream of [serving.stdout, serving.stderr]) stream.on('data', (piece) => (said += piece))
-        await vi.waitFor(async () => {
-          const url = /http:\/\/127\.0\.0\.1:\d+/.exec(said)?.[0] ?? ''
-          expect(await (await fetch(url)).text(), said).toContain('works')
-        }, eventually)
-      })
-    }
+    it('serves the dashboard', async () => {
+      const args = ['serve', ...server(), '--history', place('serve.db'), '--listen', '127.0.0.1:0']
+      const serving = spawn(command(), args, { cwd: folder, env: { ...process.env, ...env } })
+      onTestFinished(() => void serving.kill())
+      let said = ''
+      for (const stream of [serving.stdout, serving.stderr]) stream.on('data', (piece) => (said += piece))
+      await vi.waitFor(async () => {
+        const url = /http:\/\/127\.0\.0\.1:\d+/.exec(said)?.[0] ?? ''
+        expect(await (await fetch(url)).text(), said).toContain('works')
+      }, eventually)
+    })
   },
 )
+
+if (!isRepeat)
+  it('refuses an older Node.js, and names a command that works', async () => {
+    const { PATH } = await installNode(folder, '24.18.1')
+    const options = {
+      cwd: folder,
+      env: { PATH: `${dirname(binary())}:${PATH}` },
+      reject: false,
+      timeout: 300_000,
+    }
+    const command = ['restate-preflight', 'status', '-s', cluster.addresses.join()]
+    const refused = await execa(options)`${command}`
+    expect(refused).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('RP1041') })
+    const prefix = /npx .*/.exec(refused.stderr)?.[0].split(' ') ?? []
+    expect(await execa(options)`${prefix} ${command}`).toMatchObject({ exitCode: 0 })
+  })

@@ -7,10 +7,9 @@ import { isAbsolute, join } from 'node:path'
 // Process 1 loses a signal that has no listener. With one, the signal waits until the program takes it.
 if (process.pid === 1) for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {})
 
-const [major, minor] = process.versions.node.split('.').map(Number)
-if (major < 22 && !(major === 20 && minor >= 19)) {
-  console.error(`✗ RP1041 restate-preflight needs Node.js 20.19, 22 or later; this is ${process.versions.node}.
-  → Put this in front of the command: npx --yes --package node@24`)
+if (Number.parseInt(process.versions.node) < 26) {
+  console.error(`✗ RP1041 restate-preflight needs Node.js 26 or later; this is ${process.versions.node}.
+  → Put this in front of the command: npx --yes --package node@26`)
   process.exit(2)
 }
 
@@ -24,7 +23,7 @@ process.env.SHELL ??= '/bin/sh'
 
 // The default is a folder in /tmp, where other users could put code.
 const cache = process.env.XDG_CACHE_HOME || join(process.env.HOME, '.cache')
-if (isAbsolute(cache) && cache !== '/.cache') module.enableCompileCache?.(join(cache, 'restate-preflight'))
+if (isAbsolute(cache) && cache !== '/.cache') module.enableCompileCache(join(cache, 'restate-preflight'))
 
 const { main } = module.createRequire(import.meta.url)('../dist/program.cjs')
 await main(process.argv.slice(2))

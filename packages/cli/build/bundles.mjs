@@ -20,7 +20,7 @@ export async function bundleCommand() {
       define: { 'import.meta': 'importMeta' },
       supported: { 'dynamic-import': false },
       banner: {
-        js: `(function (module, require, __filename, __dirname, importMeta) {'use strict'\n${olderNode}`,
+        js: `(function (module, require, __filename, __dirname, importMeta) {'use strict'`,
       },
       footer: { js: '})' },
     }),
@@ -53,8 +53,7 @@ export async function bundleApi() {
     // Some dependencies are CommonJS and use what ES modules do not have.
     banner: {
       js: `import { createRequire as __createRequire } from 'node:module'
-const require = __createRequire(import.meta.url), __filename = import.meta.filename, __dirname = import.meta.dirname
-${olderNode}`,
+const require = __createRequire(import.meta.url), __filename = import.meta.filename, __dirname = import.meta.dirname`,
     },
   })
   return [metafile]
@@ -63,7 +62,7 @@ ${olderNode}`,
 const common = {
   bundle: true,
   platform: 'node',
-  target: 'node20.19',
+  target: 'node26',
   minifySyntax: true,
   minifyWhitespace: true,
   conditions: ['@restate-preflight/source'],
@@ -78,8 +77,6 @@ const common = {
   metafile: true,
   logLevel: 'warning',
 }
-
-const olderNode = `if (parseInt(globalThis.process.versions.node) < 24) require('#older-node');`
 
 /** Large libraries that most runs do not need. In the script, every run would read them. */
 const largeLibraries =
@@ -128,8 +125,7 @@ const unusedLoaders = {
 
 /**
  * An `import` of a module of Node.js reads all its exports, also those that load more code on first use. For `node:http`, this is a
- * WebSocket client that takes as long to load as Node.js takes to start. As CommonJS, only the exports that we use are read,
- * and those that an older Node.js lacks are undefined instead of an error.
+ * WebSocket client that takes as long to load as Node.js takes to start. As CommonJS, only the exports that we use are read.
  */
 const lazyExports = {
   name: 'lazy-exports',

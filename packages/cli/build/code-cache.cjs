@@ -16,7 +16,7 @@ const codeLifetimeSeconds = 30
 /** Compiles a file. The cache is in the folder of the compile cache of Node.js, and is off if that is off. */
 exports.cachedScript = (filename) => {
   const source = readFileSync(filename)
-  const folder = getCompileCacheDir?.()
+  const folder = getCompileCacheDir()
   if (folder === undefined) return new Script(source.toString(), { filename })
 
   const file = join(folder, `script-${crc32(filename)}`)

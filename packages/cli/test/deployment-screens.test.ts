@@ -112,7 +112,7 @@ it.each(Object.entries(screens))(
     const snapshot = cluster.build()
     const full = await ask(question, snapshot)
     const better = []
-    for (const gaps of [...gapsIn(snapshot), ...singleGaps(snapshot)])
+    for (const gaps of [...(await gapsIn(snapshot)), ...singleGaps(snapshot)])
       for (const reads of readsWith(snapshot, gaps)) {
         const { answer, unused } = await ask(question, reads)
         if (answer === 'yes' && (full.answer !== 'yes' || (unused?.length ?? 0) > (full.unused?.length ?? 0)))

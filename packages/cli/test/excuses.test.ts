@@ -3,7 +3,7 @@ import { defineCheck, definePlugin, type Finding } from '@restate-preflight/core
 import { parseRecording } from '@restate-preflight/core/host'
 import type { Waiver } from '@restate-preflight/engine'
 import { clusterBuilder } from '@restate-preflight/testkit'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { builtinPlugins } from '../src/plugins/builtin-plugins.ts'
 import { judge } from './judge.ts'
@@ -48,7 +48,7 @@ describe.each(clusters)('%s', (_, recording) => {
     const severe = plain.findings.filter(isSevere)
     const certain = severe.filter(({ note }) => note === null)
     await fc.assert(
-      fc.asyncProperty(fc.subarray(checks), async (advisory) => {
+      fc.property(fc.subarray(checks), async (advisory) => {
         const report = await judge(recording, { advisory, failOnUnknown: 'never' })
         const isLeft = ({ check }: Finding) => !advisory.includes(check)
         if (certain.some(isLeft)) expect(report.gate.exitCode).toBe(1)

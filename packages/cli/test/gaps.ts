@@ -1,5 +1,5 @@
 import { type ErrorCode, errorRecord, facts, type Finding, type Snapshot } from '@restate-preflight/core'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Recording } from '@restate-preflight/core/host'
 
 /** A fact that could not be read, for one subject or for all. */
@@ -13,10 +13,10 @@ export interface Gap {
 const numRuns = Number(process.env['GAP_SAMPLES'] ?? 3)
 
 /** Sets of gaps: a closed Admin API, queries that time out, and random ones, which prefer the evidence of the findings. */
-export const gapsIn = (
+export const gapsIn = async (
   snapshot: Snapshot,
   findings: readonly Finding[] = [],
-): readonly (readonly Gap[])[] => {
+): Promise<readonly (readonly Gap[])[]> => {
   const read = Object.keys(snapshot.facts).filter((id) => !id.startsWith('run.'))
   const cited = findings
     .flatMap(({ evidence }) => evidence.map(({ fact }) => fact))
@@ -38,7 +38,7 @@ export const gapsIn = (
   return [
     ofServices.map((fact): Gap => ({ fact, code: 'RP4023' })),
     ofServices.filter((id) => !registry.includes(id)).map((fact): Gap => ({ fact, code: 'RP2423' })),
-    ...fc.sample(fc.array(gap, { minLength: 1, maxLength: 3 }), { numRuns, unbiased: true }),
+    ...(await fc.sample(fc.noBias(fc.array(gap, { minLength: 1, maxLength: 3 })), { numRuns })),
   ].filter((gaps) => gaps.length > 0)
 }
 

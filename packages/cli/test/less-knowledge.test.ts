@@ -126,7 +126,7 @@ it.each([
     }
     expect(await exitCodeOn(snapshot)).toBe(exitCode)
     const passing: (readonly Gap[])[] = []
-    for (const gaps of [...gapsIn(snapshot), ...singleGaps(snapshot)])
+    for (const gaps of [...(await gapsIn(snapshot)), ...singleGaps(snapshot)])
       for (const reads of readsWith(snapshot, gaps))
         if (
           (exitCode !== 0 || valueOf(reads, facts.outcomes) === undefined) &&
@@ -144,7 +144,7 @@ const improvementsOn = async ({ rereads: _, ...first }: Recording): Promise<read
   const refusing: (readonly [string, Command])[] = []
   for (const entry of Object.entries(commands)) if ((await entry[1](snapshot)) === null) refusing.push(entry)
   const found: string[] = []
-  for (const gaps of gapsIn(snapshot, full.findings))
+  for (const gaps of await gapsIn(snapshot, full.findings))
     for (const reads of readsWith(snapshot, gaps)) {
       const isFirst = reads.rereads === undefined
       const note = (text: string) =>

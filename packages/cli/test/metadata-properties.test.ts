@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { contentOf } from '@restate-preflight/cluster'
 import { compareContents } from '@restate-preflight/engine'
 import { encodeMetadataValue } from '@restate-preflight/testkit/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 
 type Value = Parameters<typeof encodeMetadataValue>[0]
@@ -91,10 +91,10 @@ const edits: Record<string, readonly (readonly [path: RegExp, value: Value])[]> 
 
 describe.each(Object.entries(edits))('%s', (key, fields) => {
   const value = change(JSON.parse(recorded[key]!.printed, revive) as Value, addTwins)
-  const ranks = fc.infiniteStream(fc.nat())
+  const ranks = fc.iterator(fc.nat(), { minLength: Infinity })
 
-  it('has no change in any order of its lists and maps', () => {
-    fc.assert(
+  it('has no change in any order of its lists and maps', async () => {
+    await fc.assert(
       fc.property(
         ranks,
         (random) => void expect(listChanges(key, value, shuffle(value, random))).toEqual([]),
@@ -102,14 +102,14 @@ describe.each(Object.entries(edits))('%s', (key, fields) => {
     )
   })
 
-  it('has exactly one change after a single field was edited', () => {
+  it('has exactly one change after a single field was edited', async () => {
     const possible: (readonly [string, Value])[] = []
     change(value, (part, path) => {
       const edit = fields.find(([pattern]) => pattern.test(path.join('.')))
       if (edit !== undefined && !isContainer(part)) possible.push([path.join('.'), edit[1]])
       return part
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...possible), ranks, ([at, next], random) => {
         const edited = change(value, (part, path) => (path.join('.') === at ? next : part))
         const changes = listChanges(key, value, shuffle(edited, random))

@@ -6,7 +6,7 @@ import {
   type SimulatedNodeOptions,
   type Step,
 } from '@restate-preflight/testkit/simulation'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { checkSimulated } from './simulated.ts'
 
@@ -59,7 +59,7 @@ describe('for any history of a simulated cluster', () => {
       ),
     })
     await fc.assert(
-      fc.asyncProperty(history, async ({ seed, version: of, steps }) => {
+      fc.property(history, async ({ seed, version: of, steps }) => {
         await using cluster = await simulate({ nodes, seed, version: of, from: 'waiting', startsAt })
         await cluster.run([provisioned, ...steps])
         const { report } = await checkSimulated(cluster, { costly: true, settleMs: 30_000 })
@@ -100,7 +100,7 @@ describe('for any history of a simulated cluster', () => {
       since: waits(30),
     })
     await fc.assert(
-      fc.asyncProperty(history, async ({ seed, version: of, troubles, since }) => {
+      fc.property(history, async ({ seed, version: of, troubles, since }) => {
         await using cluster = await simulate({ nodes: 3, seed, version: of, from: 'waiting', startsAt })
         await cluster.run([provisioned, { do: 'settle' }])
         for (const steps of troubles) await cluster.run([...steps, { do: 'settle' }])
@@ -132,7 +132,7 @@ describe('for any history of a simulated cluster', () => {
       through: someNode,
     })
     await fc.assert(
-      fc.asyncProperty(history, async ({ seed, version: of, age, lost: loss, since, through }) => {
+      fc.property(history, async ({ seed, version: of, age, lost: loss, since, through }) => {
         await using cluster = await simulate({ nodes: 3, seed, version: of, from: 'waiting', startsAt })
         await cluster.run([provisioned, { do: 'advance', ms: 1_500 }, age, ...loss, since])
         const { report } = await checkSimulated(cluster, {
@@ -167,7 +167,7 @@ describe('for any history of a simulated cluster', () => {
       )
       const history = fc.record({ seed: fc.nat(), version, age: waits(60), fault, since: waits(30) })
       await fc.assert(
-        fc.asyncProperty(history, async ({ seed, version: of, age, fault: broken, since }) => {
+        fc.property(history, async ({ seed, version: of, age, fault: broken, since }) => {
           await using cluster = await simulate({
             nodes: faulty,
             seed,
@@ -196,7 +196,7 @@ describe('for any history of a simulated cluster', () => {
       steps: fc.array(move, { minLength: 3, maxLength: 8 }),
     })
     await fc.assert(
-      fc.asyncProperty(history, async ({ seed, version: of, steps }) => {
+      fc.property(history, async ({ seed, version: of, steps }) => {
         await using cluster = await simulate({ nodes: 3, seed, version: of, from: 'waiting', startsAt })
         const states: ClusterState[] = []
         let since: Recording | undefined

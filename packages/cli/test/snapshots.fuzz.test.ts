@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { PreflightError } from '@restate-preflight/core'
 import { parseRecording } from '@restate-preflight/core/host'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { blamedOnSavedFiles, suspect } from '../src/saved/suspects.ts'
 import { judge } from './judge.ts'
@@ -47,9 +47,9 @@ const outcomeOf = async (changed: string, explain = (error: Error): Error => err
 
 const verdictOrCode = /^(?:ok|degraded|failing|inconclusive|RP12\d\d)$/
 
-it('any text gives a snapshot or a coded error', () => {
+it('any text gives a snapshot or a coded error', async () => {
   const change = fc.tuple(fc.nat(text.length), fc.nat(40), fc.string({ unit: 'binary', maxLength: 3 }))
-  fc.assert(
+  await fc.assert(
     fc.property(change, ([at, removed, inserted]) => {
       try {
         const { nodes } = parseRecording(text.slice(0, at) + inserted + text.slice(at + removed), 'a.json')
@@ -66,7 +66,7 @@ it('any text gives a snapshot or a coded error', () => {
 it('any value in the structure of a snapshot gives a verdict or a coded error', async () => {
   const outsideOfFacts = fc.constantFrom(...paths.filter((path) => !path.slice(0, -1).includes('facts')))
   await fc.assert(
-    fc.asyncProperty(outsideOfFacts, replacement, async (path, value) => {
+    fc.property(outsideOfFacts, replacement, async (path, value) => {
       expect(await outcomeOf(withValue(path, value))).toMatch(verdictOrCode)
     }),
     { numRuns: 20 * depth, ...fuzz },
@@ -82,7 +82,7 @@ it('reads null for the re-checks as none', async () => {
 it('any value in a fact gives a verdict, or an error that names the file', async () => {
   suspect('a.json')
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom(...paths), replacement, async (path, value) => {
+    fc.property(fc.constantFrom(...paths), replacement, async (path, value) => {
       expect(await outcomeOf(withValue(path, value), blamedOnSavedFiles)).toMatch(verdictOrCode)
     }),
     { numRuns: 12 * depth, ...fuzz },

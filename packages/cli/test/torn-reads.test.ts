@@ -2,7 +2,7 @@ import { facts, type MetadataDigest, type Snapshot } from '@restate-preflight/co
 import { isCounted, type Recording } from '@restate-preflight/core/host'
 import { metadataKeys } from '@restate-preflight/core/model'
 import { cachedAt, clusterBuilder } from '@restate-preflight/testkit'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { judge } from './judge.ts'
 
@@ -46,7 +46,7 @@ const look = fc.record({
 describe('a snapshot during metadata writes', () => {
   it('causes no counted finding, however the reads interleave', async () => {
     await fc.assert(
-      fc.asyncProperty(look, look, fc.integer({ min: 1, max: 9 }), async (first, second, writes) => {
+      fc.property(look, look, fc.integer({ min: 1, max: 9 }), async (first, second, writes) => {
         const recording: Recording = {
           ...snapshotOf(first, 5),
           // Within seconds, every cache has the version that the store had in the first snapshot.

@@ -3,7 +3,7 @@ import type { Finding } from '@restate-preflight/core'
 import { compareSeverity, isCounted, parseRecording, severities } from '@restate-preflight/core/host'
 import type { Report, Waiver } from '@restate-preflight/engine'
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { judge } from './judge.ts'
 
@@ -203,7 +203,7 @@ describe('any set of waivers', () => {
     const plain = await waive(scenario)
     const known = statements(plain)
     await fc.assert(
-      fc.asyncProperty(waivers, async (changes) => {
+      fc.property(waivers, async (changes) => {
         const report = await waive(scenario, ...numbered(changes))
         expect([...statements(report)].filter((statement) => !known.has(statement))).toEqual([])
         const worst = ({ findings }: Report) => findings.filter(isCounted)[0]?.severity ?? 'info'
@@ -215,7 +215,7 @@ describe('any set of waivers', () => {
 
   it('has the same effect in any order', async () => {
     await fc.assert(
-      fc.asyncProperty(waivers, async (changes) => {
+      fc.property(waivers, async (changes) => {
         const all = numbered(changes)
         const [there, back] = [await waive(quorumLost, ...all), await waive(quorumLost, ...all.toReversed())]
         const judged = ({ verdict, grade, findings }: Report) => ({

@@ -15,7 +15,7 @@ const patienceMs = 3_000
 /** A node that answers as given and receives one request at a time. */
 const asking = async (answer: (stream: ServerHttp2Stream) => void, rpcTimeoutMs = patienceMs) => {
   const server = createServer()
-  server.on('stream', (stream) => {
+  server.on('stream', (stream: ServerHttp2Stream) => {
     stream.on('error', () => undefined)
     answer(stream)
   })

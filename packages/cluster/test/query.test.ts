@@ -35,7 +35,7 @@ const ask = async (
   const asked: string[] = []
   const closed: Promise<void>[] = []
   const server = createServer()
-  server.on('stream', (stream, headers) => {
+  server.on('stream', (stream: ServerHttp2Stream, headers) => {
     asked.push(`${headers[':method']} ${headers[':path']}`)
     stream.on('error', () => undefined)
     closed.push(new Promise((resolve) => stream.on('close', resolve)))

@@ -1,6 +1,6 @@
 import { basename, extname } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
-import { isRecord, unloadableOnThisNode } from '@restate-preflight/core/host'
+import { isRecord } from '@restate-preflight/core/host'
 import { withDeadline } from '@restate-preflight/engine'
 import { moduleName } from './config-search.ts'
 import { configLimits, type FileLimits, checkJsonLimits } from './file/limits.ts'
@@ -70,10 +70,7 @@ export const parseConfig = async (
 /** The error for a file that could not be read, parsed or run. */
 export const toConfigError = (file: string, cwd: string, cause: unknown): PreflightError => {
   if (PreflightError.is(cause)) return cause
-  return (
-    unloadableOnThisNode(process, shortPath(file, cwd), cause) ??
-    describeFailure(file, cwd, loadFailure(file, cause), cause)
-  )
+  return describeFailure(file, cwd, loadFailure(file, cause), cause)
 }
 
 const describeFailure = (

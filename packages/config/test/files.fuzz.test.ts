@@ -1,5 +1,5 @@
 import { PreflightError } from '@restate-preflight/core'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { configLimits } from '../src/file/limits.ts'
 import { parseYaml } from '../src/file/parse-yaml.ts'
@@ -85,9 +85,9 @@ const damaged = (valid: string): fc.Arbitrary<string> => {
   )
 }
 
-it('any text gives waivers or a coded error', () => {
+it('any text gives waivers or a coded error', async () => {
   expect(readWaivers(waivers, 'waivers.yaml', context).waivers).toHaveLength(2)
-  fc.assert(
+  await fc.assert(
     fc.property(damaged(waivers), (text) => {
       try {
         for (const { expiresAt } of readWaivers(text, 'waivers.yaml', context).waivers)
@@ -101,7 +101,7 @@ it('any text gives waivers or a coded error', () => {
   )
 })
 
-it('any text gives a configuration, or errors in our own words', () => {
+it('any text gives a configuration, or errors in our own words', async () => {
   const reasonsOf = (text: string): readonly string[] => {
     const parsed = parseYaml(text, 'a.yaml', configLimits)
     return 'reason' in parsed
@@ -109,7 +109,7 @@ it('any text gives a configuration, or errors in our own words', () => {
       : configMistakes(parsed.value ?? {}).map(({ reason }) => reason)
   }
   expect(reasonsOf(config)).toEqual([])
-  fc.assert(
+  await fc.assert(
     fc.property(damaged(config), (text) => {
       for (const reason of reasonsOf(text)) expect(reason).not.toMatch(/^Invalid input|^Cannot read|^$/)
     }),

@@ -1,10 +1,10 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { positionsIn } from '../src/position/positions.ts'
 
 describe('positionsIn JSON', () => {
-  it('finds every value of any JSON', () => {
-    fc.assert(
+  it('finds every value of any JSON', async () => {
+    await fc.assert(
       fc.property(fc.object({ key: fc.string({ minLength: 1 }), maxDepth: 3, values: scalars }), (value) => {
         const plain = JSON.parse(JSON.stringify(value)) as unknown
         const text = JSON.stringify(plain, null, 2)

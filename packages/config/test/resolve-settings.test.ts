@@ -1,6 +1,6 @@
 import { PreflightError, type Config } from '@restate-preflight/core'
 import type { ProfileConfig } from '@restate-preflight/core/host'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { resolveSettings, type LoadedConfig, type SettingFlags, type SettingsInput } from '../src/index.ts'
 
@@ -348,7 +348,7 @@ describe('precedence', () => {
   const words = fc.constantFrom('low', 'medium', 'high', 'critical', 'never')
   const maybe = <T>(arbitrary: fc.Arbitrary<T>) => fc.option(arbitrary, { nil: undefined })
 
-  it('is flag, environment, profile, file, default, for each setting separately', () => {
+  it('is flag, environment, profile, file, default, for each setting separately', async () => {
     const layers = fc.record({
       flag: maybe(words),
       env: maybe(words),
@@ -359,7 +359,7 @@ describe('precedence', () => {
       profileMs: maybe(fc.integer({ min: 1, max: 10_000 })),
       fileMs: maybe(fc.integer({ min: 1, max: 10_000 })),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(layers, ({ flag, env, profile, file, flagMs, envMs, profileMs, fileMs }) => {
         const flags: SettingFlags = {
           'fail-on': flag,

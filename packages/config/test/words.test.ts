@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { formatDuration, restateDurationMs } from '@restate-preflight/core/host'
 import { nearestWord, parseDuration } from '../src/index.ts'
@@ -48,8 +48,8 @@ describe('parseDuration', () => {
     expect(parseDuration(value)).toBeNull()
   })
 
-  it('reads the output of formatDuration', () => {
-    fc.assert(
+  it('reads the output of formatDuration', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 86_400_000 }), (ms) => {
         expect(parseDuration(formatDuration(ms))).toBe(ms)
       }),
@@ -88,8 +88,8 @@ describe('nearestWord', () => {
     expect(nearestWord(word, words)).toBeNull()
   })
 
-  it('finds every word itself', () => {
-    fc.assert(
+  it('finds every word itself', async () => {
+    await fc.assert(
       fc.property(
         fc.uniqueArray(fc.string(), { selector: (word) => word.toLowerCase(), minLength: 1 }),
         (all) => {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { openHistory } from '../src/index.ts'
 
@@ -47,7 +47,7 @@ const writeUntilKilled = async (file: string, runs: number, afterMs: number): Pr
 describe('several writers that are killed at random moments', { timeout: 120_000 }, () => {
   it('lose no run that was reported as recorded', async () => {
     const file = join(folder, 'history.db')
-    const moments = fc.sample(fc.noBias(fc.tuple(fc.nat(80), fc.nat(50))), { numRuns: 300 })
+    const moments = await fc.sample(fc.noBias(fc.tuple(fc.nat(80), fc.nat(50))), { numRuns: 300 })
     const written: Written[] = []
     const recorded = () => written.flatMap((one) => one.recorded)
     while (recorded().length < 500) {

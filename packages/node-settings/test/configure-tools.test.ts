@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { execa, execaSync } from 'execa'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { temporaryFolder } from './support/folder.ts'
 import { type Files, valuesIn, writeFiles } from './support/settings-files.ts'
@@ -155,9 +155,9 @@ it.skipIf(lacks('docker-compose'))(
       'b.env': envFile,
     })
     let read = 0
-    for (const [project, text, name] of fc.sample(
+    for (const [project, text, name] of await fc.sample(
       fc.tuple(projects, override, oneOf('o.yaml', 'sub/o.yaml', 'sub/o.yml', 'compose.override.yaml')),
-      cases,
+      { numRuns: cases },
     )) {
       await using folder = await temporaryFolder()
       const files = {
@@ -263,7 +263,7 @@ it.skipIf(lacks('helm'))('gives the settings that Helm gives, or refuses', { tim
     maybe(joined(oneOf('\nargs: '), oneOf('[]', 'null', '[--node-name, n3]', '[-c, /etc/r/r.toml]'))),
   )
   let read = 0
-  for (const texts of fc.sample(fc.array(values, { minLength: 1, maxLength: 3 }), cases)) {
+  for (const texts of await fc.sample(fc.array(values, { minLength: 1, maxLength: 3 }), { numRuns: cases })) {
     await using folder = await temporaryFolder()
     const files = Object.fromEntries(texts.map((text, index) => [`${index}.yaml`, text]))
     await writeFiles(folder.path, { ...chart, ...files })

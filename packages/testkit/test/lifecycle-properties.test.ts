@@ -1,7 +1,7 @@
 import { type ErrorCode, facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { metadataKeys } from '@restate-preflight/core/model'
 import { actionText, factOf, lifecycleOf, clusterStates, nodeStates } from '@restate-preflight/core/host'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   addressOf,
@@ -161,9 +161,9 @@ const snapshots: fc.Arbitrary<Snapshot> = fc
 const runs = { numRuns: 200 * depth, seed: -309_844_678 }
 
 describe('every snapshot', () => {
-  it('has one state for the cluster and one for each node, all of them declared', () => {
+  it('has one state for the cluster and one for each node, all of them declared', async () => {
     const seen = new Set<string>()
-    fc.assert(
+    await fc.assert(
       fc.property(snapshots, (snapshot) => {
         const { state, nodes, because } = lifecycleOf(snapshot)
         seen.add(state)
@@ -185,8 +185,8 @@ describe('every snapshot', () => {
     expect([...seen].sort()).toEqual([...clusterStates, ...nodeStates.map((state) => `node ${state}`)].sort())
   })
 
-  it('has the same state regardless of the order of its nodes', () => {
-    fc.assert(
+  it('has the same state regardless of the order of its nodes', async () => {
+    await fc.assert(
       fc.property(snapshots, (snapshot) => {
         const turned = { ...snapshot, nodes: snapshot.nodes.toReversed() }
         expect(lifecycleOf(turned).state).toBe(lifecycleOf(snapshot).state)
@@ -195,8 +195,8 @@ describe('every snapshot', () => {
     )
   })
 
-  it('is unprovisioned only if nothing was ever provisioned', () => {
-    fc.assert(
+  it('is unprovisioned only if nothing was ever provisioned', async () => {
+    await fc.assert(
       fc.property(snapshots, (snapshot) => {
         if (lifecycleOf(snapshot).state !== 'unprovisioned') return
         const ids = snapshot.nodes.map(({ key }) => valueOf(snapshot, facts.ident, key)?.nodeId ?? null)
@@ -207,8 +207,8 @@ describe('every snapshot', () => {
     )
   })
 
-  it('is serving only if every asked node answers and the metadata store was read', () => {
-    fc.assert(
+  it('is serving only if every asked node answers and the metadata store was read', async () => {
+    await fc.assert(
       fc.property(snapshots, (snapshot) => {
         const { state, nodes } = lifecycleOf(snapshot)
         if (state !== 'serving' && state !== 'reconfiguring') return
@@ -226,8 +226,8 @@ describe('every snapshot', () => {
     )
   })
 
-  it('suggests provisioning only in the two states before there is a cluster', () => {
-    fc.assert(
+  it('suggests provisioning only in the two states before there is a cluster', async () => {
+    await fc.assert(
       fc.property(snapshots, (snapshot) => {
         const { state, nextSteps } = lifecycleOf(snapshot)
         const advises = nextSteps.some((step) => actionText(step).includes('restatectl provision'))

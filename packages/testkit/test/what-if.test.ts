@@ -1,7 +1,7 @@
 import { facts, nodeKey, type Readiness, without } from '@restate-preflight/core'
 import { brokenBeside, largestSets } from '@restate-preflight/core/host'
 import type { ReplicationProperty } from '@restate-preflight/core/model'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { clusterBuilder, type ClusterBuilder } from '../src/index.ts'
 import { componentsIn, seeReplicas } from './what-if-clusters.ts'
@@ -191,8 +191,8 @@ const compare = (cluster: Cluster, seed: number) => {
 }
 
 describe('without', () => {
-  it('agrees with trying all sets of copies', () => {
-    fc.assert(
+  it('agrees with trying all sets of copies', async () => {
+    await fc.assert(
       fc.property(clusters, fc.nat(), (cluster, seed) => {
         const { copies, size } = spreadOf(cluster.replication)
         // Which log servers replace fewer ones depends on hashes.
@@ -204,8 +204,8 @@ describe('without', () => {
     )
   })
 
-  it('never says yes if new records could not be written in any of the locations', () => {
-    fc.assert(
+  it('never says yes if new records could not be written in any of the locations', async () => {
+    await fc.assert(
       fc.property(clusters, fc.nat(), (cluster, seed) => {
         const { answer, works } = compare(cluster, seed)
         expect(answer === 'yes' && !works).toBe(false)
@@ -232,9 +232,9 @@ describe('without', () => {
     expect(without(componentsIn(build(cluster)), new Set(stopped)).answer).toBe('no')
   })
 
-  it('never turns a yes into a no if more nodes run', () => {
+  it('never turns a yes into a no if more nodes run', async () => {
     const order = ['no', 'unknown', 'not-now', 'yes']
-    fc.assert(
+    await fc.assert(
       fc.property(clusters, fc.nat(), fc.nat(), (cluster, which, back) => {
         const stopped = new Set([(which % cluster.size) + 1])
         const others = cluster.down.filter((id) => !stopped.has(id))
@@ -358,8 +358,8 @@ describe('without', () => {
 })
 
 describe('largestSets', () => {
-  it('only lists nodes that can stop, even if something is broken already', () => {
-    fc.assert(
+  it('only lists nodes that can stop, even if something is broken already', async () => {
+    await fc.assert(
       fc.property(clusters, (cluster) => {
         const components = componentsIn(build(cluster))
         for (const set of largestSets(components).sets)

@@ -31,14 +31,11 @@ export interface PatchOperation {
   readonly value?: unknown
 }
 
-/** JSON in which a `bigint` is an exact number. Node.js 20 has no `JSON.rawJSON`. */
-export const toExactJson = (value: unknown): string => {
-  if (typeof value === 'bigint') return String(value)
-  if (Array.isArray(value)) return `[${value.map(toExactJson).join()}]`
-  if (typeof value !== 'object' || value === null) return JSON.stringify(value)
-  const fields = Object.entries(value).filter(([, field]) => field !== undefined)
-  return `{${fields.map(([name, field]) => `${JSON.stringify(name)}:${toExactJson(field)}`).join()}}`
-}
+/** JSON in which a `bigint` is an exact number. */
+export const toExactJson = (value: unknown): string =>
+  JSON.stringify(value, (_, field: unknown) =>
+    typeof field === 'bigint' ? JSON.rawJSON(String(field)) : field,
+  )
 
 export const patchStep = (
   text: string,

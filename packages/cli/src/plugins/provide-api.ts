@@ -6,8 +6,6 @@ import { codeOf } from '@restate-preflight/core/host'
  * the image. They then get the API of the running command. A project that has installed the package keeps its own version.
  */
 export const provideApi = (): void => {
-  // Before Node.js 22.15, such an import ends in RP1041.
-  if (!Object.hasOwn(module, 'registerHooks')) return
   module.registerHooks({
     resolve: (specifier, context, nextResolve) => {
       if (!ownPackage.test(specifier) || context.parentURL === import.meta.url)

@@ -6,7 +6,7 @@ import module from 'node:module'
  * each relative import.
  */
 export const supportTypeScriptFiles = (): void => {
-  if (!Object.hasOwn(module, 'registerHooks') || !process.features.typescript) return
+  if (!process.features.typescript) return
   let loading: module.ModuleHooks | undefined
   module.registerHooks({
     resolve: (specifier, context, nextResolve) => {

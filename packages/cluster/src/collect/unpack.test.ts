@@ -1,6 +1,6 @@
 import { constants, zstdCompressSync } from 'node:zlib'
 import { decodeMetadataValue } from '@restate-preflight/wire'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { contentOf } from '../metadata/content.ts'
 import { unpack } from './unpack.ts'
@@ -57,8 +57,8 @@ it('accepts the codec only for the registry', () => {
   expect(contentOf('nodes_config', recorded, 2).failure?.reason).toContain('instead of 2')
 })
 
-it('accepts every complete frame, also without Zstandard', () => {
-  fc.assert(
+it('accepts every complete frame, also without Zstandard', async () => {
+  await fc.assert(
     fc.property(registries, (bytes) => {
       expect(read(bytes)).toMatchObject({ version: 2, failure: null })
       expect(readFrameOnly(bytes)).toMatchObject({ notUnpacked: 'unsupported' })
@@ -66,8 +66,8 @@ it('accepts every complete frame, also without Zstandard', () => {
   )
 })
 
-it('calls every frame damaged that is cut off, also without Zstandard', () => {
-  fc.assert(
+it('calls every frame damaged that is cut off, also without Zstandard', async () => {
+  await fc.assert(
     fc.property(registries, fc.nat(), (bytes, place) => {
       const cut = bytes.subarray(0, -1 - (place % (bytes.length - 1)))
       const failure = { offset: cut.length, path: '$', reason: 'the Zstandard frame is cut off' }
@@ -77,11 +77,11 @@ it('calls every frame damaged that is cut off, also without Zstandard', () => {
   )
 })
 
-it('returns a version or a failure for a frame with changed bytes, and never its content', () => {
+it('returns a version or a failure for a frame with changed bytes, and never its content', async () => {
   const edits = fc.array(fc.tuple(fc.integer({ min: 1, max: recorded.length - 1 }), fc.nat(255)), {
     minLength: 1,
   })
-  fc.assert(
+  await fc.assert(
     fc.property(edits, (changes) => {
       const bytes = Buffer.from(recorded)
       for (const [at, byte] of changes) bytes[at] = byte

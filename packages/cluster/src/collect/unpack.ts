@@ -1,3 +1,4 @@
+import { zstdDecompressSync } from 'node:zlib'
 import type { Unpacked } from '@restate-preflight/wire'
 import { fitsInMemory } from '../memory.ts'
 
@@ -10,12 +11,10 @@ const memoryErrors: ReadonlySet<string | undefined> = new Set([
   'ZSTD_error_memory_allocation',
 ])
 
-/** Decompresses a Zstandard frame. Node.js can do that since 22.15. */
+/** Decompresses a Zstandard frame. */
 export const unpack = (frame: Uint8Array): Unpacked => {
-  const zlib = process.getBuiltinModule('node:zlib')
-  if (typeof zlib.zstdDecompressSync !== 'function') return { status: 'unsupported' }
   try {
-    return { status: 'unpacked', bytes: zlib.zstdDecompressSync(frame, { maxOutputLength: findLimit() }) }
+    return { status: 'unpacked', bytes: zstdDecompressSync(frame, { maxOutputLength: findLimit() }) }
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException
     return memoryErrors.has(code) ? { status: 'too-large' } : { status: 'damaged', reason: message }

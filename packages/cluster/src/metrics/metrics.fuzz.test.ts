@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { parseMetrics } from './parse-metrics.ts'
 
@@ -7,7 +7,7 @@ const fuzz = JSON.parse(process.env['FUZZ'] ?? '{ "seed": 1 }') as fc.Parameters
 
 const wanted = new Set(['a'])
 
-it('any text gives samples with numbers, or is not metrics', () => {
+it('any text gives samples with numbers, or is not metrics', async () => {
   const piece = fc.oneof(
     fc.constantFrom(
       '\na ',
@@ -29,7 +29,7 @@ it('any text gives samples with numbers, or is not metrics', () => {
     ),
     fc.string({ unit: 'binary', maxLength: 2 }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 30, size: 'max' }), (pieces) => {
       for (const sample of parseMetrics(`#${pieces.join('')}`, wanted) ?? [])
         expect(sample).toEqual({ name: 'a', labels: expect.any(Map), value: expect.any(Number) })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { parseMetrics } from './parse-metrics.ts'
 
@@ -40,7 +40,7 @@ describe('parseMetrics', () => {
     ])
   })
 
-  it('reads every escaped label value', () => {
+  it('reads every escaped label value', async () => {
     const escape = (value: string) =>
       value
         .replaceAll('\\', '\\\\')
@@ -50,7 +50,7 @@ describe('parseMetrics', () => {
     const labels = fc.uniqueArray(fc.tuple(label, fc.string({ unit: 'binary' })), {
       selector: ([name]) => name,
     })
-    fc.assert(
+    await fc.assert(
       fc.property(labels, fc.double({ noNaN: true, noDefaultInfinity: true }), (given, value) => {
         const cells = given.map(([name, text]) => `${name}="${escape(text)}"`)
         expect(parseMetrics(`a{${cells.join(',')}} ${value}\n`, only('a'))).toEqual([
@@ -83,8 +83,8 @@ describe('parseMetrics', () => {
     },
   )
 
-  it('never throws', () => {
-    fc.assert(
+  it('never throws', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 400 }), (text) => {
         const samples = parseMetrics(`a${text}`, only('a')) ?? []
         expect(samples.every(({ value }) => typeof value === 'number')).toBe(true)

@@ -1,6 +1,6 @@
 import { sdkOf } from '@restate-preflight/core/host'
 import { serviceMessages } from '@restate-preflight/wire'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { replayAnswerIn } from './answer.ts'
 import { controlTypes, encodeFrames, framesIn } from './frames.ts'
@@ -15,8 +15,8 @@ const { errors } = sdkOf('restate-sdk-typescript')
 
 const frame = fc.record({ type: fc.oneof(fc.nat(7), fc.nat(0xffff)), body: fc.uint8Array({ maxLength: 40 }) })
 
-it('reads the frames that were written, and only complete ones', () => {
-  fc.assert(
+it('reads the frames that were written, and only complete ones', async () => {
+  await fc.assert(
     fc.property(fc.array(frame, { minLength: 1 }), (frames) => {
       const bytes = encodeFrames(frames)
       const read = (part: Buffer) =>
@@ -28,12 +28,12 @@ it('reads the frames that were written, and only complete ones', () => {
   )
 })
 
-it('gives an answer for any bytes', () => {
+it('gives an answer for any bytes', async () => {
   const bytes = fc.oneof(
     fc.uint8Array().map((all) => Buffer.from(all)),
     fc.array(frame).map(encodeFrames),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, (body) => {
       expect(['differs', 'waits', 'throws', 'left-replay', 'unusable']).toContain(
         replayAnswerIn(body, errors).kind,
@@ -57,8 +57,8 @@ const payload = fc
   )
   .map((pieces) => `${pieces.join('')}SECRET`)
 
-it('neither repeats a payload nor takes it for the text of the SDK', () => {
-  fc.assert(
+it('neither repeats a payload nor takes it for the text of the SDK', async () => {
+  await fc.assert(
     fc.property(payload, (text) => {
       const mismatch = replayAnswerIn(
         errorWith(570, `Mismatch.\nWhy.\n- Difference:\n   value: '${text}' != '1'`, ''),

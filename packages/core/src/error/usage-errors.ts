@@ -116,9 +116,9 @@ export const usageErrors = {
   },
   RP1041: {
     title: 'Node.js is too old',
-    meaning: 'This feature needs something that only newer versions of Node.js have.',
+    meaning: 'restate-preflight needs Node.js 26 or later.',
     fix: [
-      'Put `npx --yes --package node@24` in front of the command. It downloads Node.js 24 once, and changes nothing else.',
+      'Put `npx --yes --package node@26` in front of the command. It downloads Node.js 26 once, and changes nothing else.',
       'Or install a current Node.js.',
     ],
   },

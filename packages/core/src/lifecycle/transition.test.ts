@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { clusterStateTable } from './cluster-states.ts'
 import { nodeStateTable } from './node-states.ts'
@@ -98,8 +98,8 @@ describe('a later snapshot', () => {
     for (const state of nodeStates) expect(canFollow(nodeStateTable, state, 'unreachable')).toBe(true)
   })
 
-  it('may show whatever is allowed through a snapshot in between', () => {
-    fc.assert(
+  it('may show whatever is allowed through a snapshot in between', async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom(...clusterStates),
         fc.constantFrom(...clusterStates),

@@ -30,7 +30,7 @@ const codecNames: ReadonlyMap<number, CodecName> = new Map(
 /** The name of a codec byte; null if it is unknown. */
 export const codecName = (codec: number): CodecName | null => codecNames.get(codec) ?? null
 
-/** Why a compressed value that may be intact was not unpacked: Node.js has no Zstandard, or the content exceeds the limit. */
+/** Why a compressed value that may be intact was not unpacked: it exceeds the limit, or a saved snapshot was taken without Zstandard. */
 export type NotUnpacked = 'unsupported' | 'too-large'
 
 /** Why bytes could not be decoded. */

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { isMasked, maskAddress, maskText, maskTexts } from './mask-text.ts'
 
@@ -67,9 +67,9 @@ describe('maskText', () => {
     expect(maskText(text)).toBe(text)
   })
 
-  it.each(['base64url', 'hex'] as const)('hides 24 random bytes in %s in a path', (encoding) => {
+  it.each(['base64url', 'hex'] as const)('hides 24 random bytes in %s in a path', async (encoding) => {
     const random = fc.noBias(fc.uint8Array({ minLength: 24, maxLength: 24 }))
-    fc.assert(
+    await fc.assert(
       fc.property(random, (bytes) => isMasked(maskText(`http://a/${Buffer.from(bytes).toString(encoding)}`))),
       { numRuns: 2_000 },
     )

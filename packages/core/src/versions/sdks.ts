@@ -66,7 +66,7 @@ export const sdks: readonly Sdk[] = [
     name: 'TypeScript',
     header: 'restate-sdk-typescript',
     decoders: [{ name: 'Zod', unknownFields: 'undeclared', missingFields: 'as-declared' }],
-    replayed: ['1.9', '1.10', '1.11', '1.12', '1.14', '1.16', '1.17'],
+    replayed: ['1.9', '1.10', '1.11', '1.12', '1.14', '1.16', '1.17', '1.18'],
     replayLimit:
       'In TypeScript 1.15, a call that caught its cancellation passes the replay, but fails when it is resumed.',
   },

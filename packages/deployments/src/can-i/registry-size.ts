@@ -1,4 +1,4 @@
-import { deflateRawSync } from 'node:zlib'
+import { zstdCompressSync } from 'node:zlib'
 import { facts, preflight, valueOf } from '@restate-preflight/core'
 import { bytesText, valueLimitIn } from '@restate-preflight/core/helpers'
 import { codecs } from '@restate-preflight/core/model'
@@ -16,8 +16,7 @@ export const registryFull = ({ snapshot, manifest, known }: RegisterSituation): 
   const limit = valueLimitIn(snapshot)
   if (bytes === undefined || limit === null || manifest === undefined || known !== undefined) return []
   const text = JSON.stringify(manifest)
-  // Deflate is close enough to Zstandard for an estimate, and every Node.js has it.
-  const added = (codec === codecs.zstdBilrost ? deflateRawSync(text) : text).length + overheadBytes
+  const added = (codec === codecs.zstdBilrost ? zstdCompressSync(text) : text).length + overheadBytes
   const [store, usable] =
     limit.source === 'restate' ? ['Restate', Math.floor(usableShare * limit.bytes)] : ['etcd', limit.bytes]
   if (bytes + added < usable) return []

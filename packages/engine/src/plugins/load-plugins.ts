@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { basename, isAbsolute, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { PreflightError, type Plugin } from '@restate-preflight/core'
-import { acceptPlugin, codeOf, messageOf, unloadableOnThisNode } from '@restate-preflight/core/host'
+import { acceptPlugin, codeOf, messageOf } from '@restate-preflight/core/host'
 import { isVersionRange } from '../judge/applies.ts'
 import { TimeLimitReached, withTimeLimit } from '../judge/time-limit.ts'
 import { withDeadline } from '../with-deadline.ts'
@@ -133,8 +133,5 @@ const loadFailure = (specifier: string, file: string, cause: unknown): Preflight
   const reason = messageOf(cause)
   const line = stackPosition(file, cause)?.line
   const place = line === undefined ? '' : ` (${basename(file)}:${line})`
-  return (
-    unloadableOnThisNode(process, specifier, cause) ??
-    new PreflightError('RP1102', `${specifier}: ${reason}${place}`, { target: specifier, cause })
-  )
+  return new PreflightError('RP1102', `${specifier}: ${reason}${place}`, { target: specifier, cause })
 }

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { errorRecord, type Finding, type Severity } from '@restate-preflight/core'
 import { severities } from '@restate-preflight/core/host'
@@ -236,7 +236,7 @@ describe('a policy', () => {
     })
   })
 
-  it('never makes a gate pass that fails without it', () => {
+  it('never makes a gate pass that fails without it', async () => {
     const rules = fc.record(
       {
         maxFindings: fc.record({ low: fc.nat(3), high: fc.nat(3) }, { requiredKeys: [] }),
@@ -250,7 +250,7 @@ describe('a policy', () => {
       fc.constantFrom(...severities).map((severity) => found(severity)),
       { maxLength: 4 },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(rules, findings, fc.nat(20_000), (own, all, ageMs) => {
         const held = evidence({ findings: all, ageMs, coverage: 0.8 })
         const [plain, ruled] = [gateOf(held, policy({})), gateOf(held, policy(own))]

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Finding, Severity } from '@restate-preflight/core'
 import { severities } from '@restate-preflight/core/host'
@@ -50,8 +50,8 @@ describe('markOf', () => {
     expect(gradeMarkOf(findings)).toEqual(mark)
   })
 
-  it('never rises when a finding is added, nor falls when one is fixed', () => {
-    fc.assert(
+  it('never rises when a finding is added, nor falls when one is fixed', async () => {
+    await fc.assert(
       fc.property(gradedFindings, fc.nat(), (findings, pick) => {
         fc.pre(findings.length > 0)
         const without = findings.toSpliced(pick % findings.length, 1)
@@ -60,9 +60,9 @@ describe('markOf', () => {
     )
   })
 
-  it('never falls when a finding is waived', () => {
+  it('never falls when a finding is waived', async () => {
     const waiver = { id: 'w', reason: 'r', owner: null, ticket: null, expiresAt: '2026-12-24T18:00:00.000Z' }
-    fc.assert(
+    await fc.assert(
       fc.property(gradedFindings, fc.nat(), (findings, pick) => {
         fc.pre(findings.length > 0)
         const index = pick % findings.length
@@ -75,8 +75,8 @@ describe('markOf', () => {
     )
   })
 
-  it('never rises when a finding affects more targets', () => {
-    fc.assert(
+  it('never rises when a finding affects more targets', async () => {
+    await fc.assert(
       fc.property(gradedFindings, fc.nat(), (findings, pick) => {
         fc.pre(findings.length > 0)
         const index = pick % findings.length
@@ -86,17 +86,17 @@ describe('markOf', () => {
     )
   })
 
-  it('does not depend on order', () => {
-    fc.assert(
+  it('does not depend on order', async () => {
+    await fc.assert(
       fc.property(gradedFindings, (findings) => {
         expect(gradeMarkOf(findings.toReversed())).toEqual(gradeMarkOf(findings))
       }),
     )
   })
 
-  it('has the letter of the worst severity, regardless of the number of other findings', () => {
+  it('has the letter of the worst severity, regardless of the number of other findings', async () => {
     const letters = { info: 'A', low: 'B', medium: 'C', high: 'D', critical: 'F' }
-    fc.assert(
+    await fc.assert(
       fc.property(gradedFindings, (findings) => {
         const worst = severities.findLast((severity) =>
           findings.some((entry) => entry.finding.severity === severity),

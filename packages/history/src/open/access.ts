@@ -1,7 +1,5 @@
 import { PreflightError } from '@restate-preflight/core'
-import { needsNewerNode } from '@restate-preflight/core/host'
 import { checkLocation, historyName, isPostgresUrl } from '../location.ts'
-import { canPack } from '../rules/pack.ts'
 import { sqliteBackend, type SqliteOptions } from '../sqlite/sqlite-backend.ts'
 import type { Access, Backend, Queries, StoreContext } from '../store/database.ts'
 
@@ -12,12 +10,8 @@ export interface HistoryOptions extends SqliteOptions {
   readonly now?: () => number
 }
 
-/**
- * Prepares the access to a file, or to a PostgreSQL database.
- * @throws PreflightError RP1041
- */
+/** Prepares the access to a file, or to a PostgreSQL database. */
 export const accessTo = (location: string, options: HistoryOptions): Access => {
-  if (!canPack()) throw needsNewerNode(process, 'A history')
   const name = historyName(location)
   let backend: Promise<Backend> | undefined
   let opened: Promise<Queries> | undefined

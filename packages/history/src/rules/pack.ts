@@ -11,12 +11,6 @@ export const pack = (text: string, base?: string): Uint8Array =>
 export const packQuickly = (text: string): Uint8Array =>
   zstdCompressSync(text, { params: { ...params, [constants.ZSTD_c_compressionLevel]: 1 } })
 
-/** Whether this Node.js has Zstandard with dictionaries. Some versions ignore the option, and would take every report for damaged. */
-export const canPack = (): boolean => {
-  const text = 'The dictionary makes this text shorter.'
-  return typeof zstdCompressSync === 'function' && pack(text, text).length < pack(text).length
-}
-
 /** The text that was packed with this base; null if the bytes are damaged. */
 export const unpack = (bytes: Uint8Array, base?: string): string | null => {
   try {

@@ -1,5 +1,5 @@
 import { clusterBuilder } from '@restate-preflight/testkit'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type History, historyReport, openHistory } from '../../src/index.ts'
 import type { TestBackend } from '../backends.ts'
@@ -85,7 +85,7 @@ export const describeClocks = ({ newLocation }: TestBackend) =>
         return history.periods(cluster?.id ?? 0, { from: 0, kinds: ['cluster', 'node', 'finding'] })
       }
       await fc.assert(
-        fc.asyncProperty(orders, faults, async (order, faulty) => {
+        fc.property(orders, faults, async (order, faulty) => {
           expect(await periodsAfter(order, faulty)).toEqual(await periodsAfter(minutes, faulty))
         }),
         { seed: 32, numRuns: 12 },

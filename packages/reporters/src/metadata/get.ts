@@ -78,7 +78,7 @@ export const summaryParts = (summary: MetadataSummary): readonly string[] => {
       ? []
       : [`unknown fields: ${unknownFields.toSorted(compareText).join(', ')}`]),
     ...(failure === null ? [] : ['cannot be decoded']),
-    ...(summary.notUnpacked === 'unsupported' ? ['not unpacked: this Node.js has no Zstandard'] : []),
+    ...(summary.notUnpacked === 'unsupported' ? ['not unpacked: it was read without Zstandard'] : []),
   ]
 }
 

@@ -1,7 +1,7 @@
 import { defineCheck, facts, type Finding } from '@restate-preflight/core'
 import type { OutageReport, Report } from '@restate-preflight/engine'
 import { clusterBuilder } from '@restate-preflight/testkit'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { reportOf } from '../../test/reports.ts'
 import type { Alert } from './alert.ts'
@@ -107,7 +107,7 @@ async function* played({ profiles, isFrequent, rounds }: Story) {
 }
 
 it('sends each finding that fails a schedule, with its advice, in an incident that is still open', async () => {
-  const property = fc.asyncProperty(stories, async (story) => {
+  const property = fc.property(stories, async (story) => {
     const open = new Map<string, string>()
     for await (const { failed, alerts } of played(story)) {
       for (const alert of alerts) {
@@ -129,7 +129,7 @@ it('sends each finding that fails a schedule, with its advice, in an incident th
 })
 
 it('announces no problem twice while it lasts', async () => {
-  const property = fc.asyncProperty(stories, async (story) => {
+  const property = fc.property(stories, async (story) => {
     let announced = new Set<string>()
     for await (const { present, alerts } of played(story)) {
       announced = announced.intersection(present)

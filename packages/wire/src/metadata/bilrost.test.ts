@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   bilrostValue,
@@ -45,8 +45,8 @@ const book = (version: number, rules: readonly (readonly [string, Uint8Array])[]
   )
 
 describe('decodeBilrost', () => {
-  it('reads every 64-bit number', () => {
-    fc.assert(
+  it('reads every 64-bit number', async () => {
+    await fc.assert(
       fc.property(u64, (value) => {
         const decoded = decodeBilrost(encodeBilrost([[1, { varint: value }]]), number)
         expect(decoded.ok && BigInt(decoded.value.get('number') as number | bigint)).toBe(value)
@@ -132,8 +132,8 @@ describe('ruleBook', () => {
     lastModified: fc.integer({ min: 0, max: 4_102_444_800_000 }),
   })
 
-  it('decodes every rule book', () => {
-    fc.assert(
+  it('decodes every rule book', async () => {
+    await fc.assert(
       fc.property(u32, fc.dictionary(fc.string({ unit: 'grapheme' }), written), (version, rules) => {
         const { body } = decoders.ruleBook(
           book(

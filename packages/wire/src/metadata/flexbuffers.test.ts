@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { encodeFlexbuffers, type Choose } from '../../test/flex-encoder.ts'
 import type { FlexPath, FlexValue } from './flex-value.ts'
@@ -53,8 +53,8 @@ const decoded = (value: FlexValue, choose?: Choose, keys?: 'shared' | 'own'): Fl
 }
 
 describe('decodeFlexbuffers', () => {
-  it('decodes every tree in every form that an encoder may choose', () => {
-    fc.assert(
+  it('decodes every tree in every form that an encoder may choose', async () => {
+    await fc.assert(
       fc.property(tree, choices, fc.constantFrom('shared', 'own'), (value, numbers, keys) => {
         expect(decoded(value, chooseFrom(numbers), keys)).toEqual(value)
       }),
@@ -62,9 +62,9 @@ describe('decodeFlexbuffers', () => {
     )
   })
 
-  it('is tested with every type at every width that a value of a few hundred bytes can have', () => {
+  it('is tested with every type at every width that a value of a few hundred bytes can have', async () => {
     const forms = new Set<string>()
-    for (const [value, numbers, keys] of fc.sample(
+    for (const [value, numbers, keys] of await fc.sample(
       fc.tuple(tree, choices, fc.constantFrom('shared', 'own')),
       { numRuns: 6000, seed: 7 },
     )) {
@@ -115,8 +115,8 @@ describe('decodeFlexbuffers', () => {
     })
   })
 
-  it('never throws on bytes of any kind', () => {
-    fc.assert(
+  it('never throws on bytes of any kind', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 400 }), (bytes) => {
         const result = decodeFlexbuffers(bytes)
         if (!result.ok) expect(result.offset).toBeLessThanOrEqual(bytes.length)
@@ -125,8 +125,8 @@ describe('decodeFlexbuffers', () => {
     )
   })
 
-  it('never throws on a valid value with some bytes changed', () => {
-    fc.assert(
+  it('never throws on a valid value with some bytes changed', async () => {
+    await fc.assert(
       fc.property(
         tree,
         choices,
@@ -141,8 +141,8 @@ describe('decodeFlexbuffers', () => {
     )
   })
 
-  it('never throws on a truncated value', () => {
-    fc.assert(
+  it('never throws on a truncated value', async () => {
+    await fc.assert(
       fc.property(tree, choices, (value, numbers) => {
         const bytes = encodeFlexbuffers(value, chooseFrom(numbers))
         for (let length = 0; length < bytes.length; length += 1 + (length >> 6)) {
@@ -229,8 +229,8 @@ describe('hostile sharing', () => {
 })
 
 describe('offsetOf', () => {
-  it('finds every scalar at the same position as the decoder', () => {
-    fc.assert(
+  it('finds every scalar at the same position as the decoder', async () => {
+    await fc.assert(
       fc.property(tree, choices, (value, numbers) => {
         const bytes = encodeFlexbuffers(value, chooseFrom(numbers))
         for (const path of paths(value, [])) {

@@ -1,5 +1,5 @@
 import { codecs } from '@restate-preflight/core/model'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
@@ -45,9 +45,9 @@ describe('hostile bytes', () => {
     }
   }
 
-  it('never make a decoder throw: real values with some bytes changed', () => {
+  it('never make a decoder throw: real values with some bytes changed', async () => {
     const change = fc.tuple(fc.nat(), fc.nat({ max: 255 }))
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom(...recordings),
         fc.array(change, { minLength: 1, maxLength: 6 }),
@@ -76,8 +76,8 @@ describe('hostile bytes', () => {
     }
   })
 
-  it('never make a decoder throw: anything in a valid envelope', () => {
-    fc.assert(
+  it('never make a decoder throw: anything in a valid envelope', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         expectBounded(bytes)
         expectBounded(envelop(bytes))
@@ -87,7 +87,7 @@ describe('hostile bytes', () => {
     )
   })
 
-  it('never make a decoder throw: any tree under the real field names', () => {
+  it('never make a decoder throw: any tree under the real field names', async () => {
     const name = fc.constantFrom(
       ...['version', 'nodes', 'Node', 'Tombstone', 'name_lookup', 'partitions', 'key_range', 'start', 'end'],
       ...[
@@ -134,7 +134,7 @@ describe('hostile bytes', () => {
         fc.array(fc.tuple(name, tie('tree')), { maxLength: 6 }).map((entries) => new Map(entries)),
       ),
     }))
-    fc.assert(
+    await fc.assert(
       fc.property(tree, (value) => expectBounded(envelop(encodeFlexbuffers(value)))),
       { numRuns: 2000, ...fuzz },
     )

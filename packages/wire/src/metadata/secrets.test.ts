@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Json } from '@restate-preflight/core/model'
 import { describe, expect, it } from 'vitest'
 import { stored, type Plain } from '../../test/stored.ts'
@@ -97,8 +97,8 @@ const tellingName = fc.constantFrom(
 const plainName = fc.string({ unit: fc.constantFrom(...'ghijklm'), minLength: 1, maxLength: 8 })
 
 describe('secrets of the schema registry', () => {
-  it('never survive decoding', () => {
-    fc.assert(
+  it('never survive decoding', async () => {
+    await fc.assert(
       fc.property(tellingName, secret, plainName, (name, planted, path) => {
         const bytes = stored(registry(name, planted, path))
         for (const key of ['schema_registry', 'a_key_of_others']) {
@@ -111,12 +111,12 @@ describe('secrets of the schema registry', () => {
     )
   })
 
-  it('never survive with a suspicious name or among headers, whatever they contain', () => {
+  it('never survive with a suspicious name or among headers, whatever they contain', async () => {
     const anything = fc.oneof(
       fc.string({ unit: 'binary', minLength: 12 }),
       fc.string({ unit: 'grapheme', minLength: 12 }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(tellingName, anything, plainName, (name, odd, path) => {
         const planted = `<${odd}>`
         const member = { [name]: { [path]: [planted, { [path]: planted }] } }
@@ -139,8 +139,8 @@ describe('secrets of the schema registry', () => {
     )
   })
 
-  it('never survive the redaction of JSON', () => {
-    fc.assert(
+  it('never survive the redaction of JSON', async () => {
+    await fc.assert(
       fc.property(tellingName, secret, plainName, (name, planted, path) => {
         const json = JSON.parse(
           JSON.stringify(registry(name, planted, path), (_key, value: unknown) =>

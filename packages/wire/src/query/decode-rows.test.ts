@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { utf8, tableFromArrays, tableToIPC, int32, dictionary } from '@uwdata/flechette'
@@ -86,7 +86,7 @@ describe('decodeRows', () => {
     }))
     const change = fc.tuple(fc.nat(), fc.constantFrom(0, 1, 4, 0x7f, 0x80, 0xff))
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.constantFrom(...answers),
         fc.array(change, { minLength: 1, maxLength: 4 }),
         async ({ name, messages }, changes) => {

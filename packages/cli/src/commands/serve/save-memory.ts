@@ -6,6 +6,6 @@ export const saveMemory = (): void => {
   setFlagsFromString('--heap-growing-percent=40')
   // The young generation is now too small to gain from more threads.
   setFlagsFromString('--no-parallel-scavenge')
-  // TurboFan takes much memory, and saves checks little time. Before Node.js 24, it is the only optimizing compiler.
-  if (Number.parseInt(process.versions.node) >= 24) setFlagsFromString('--no-turbofan')
+  // TurboFan takes much memory, and saves checks little time.
+  setFlagsFromString('--no-turbofan')
 }

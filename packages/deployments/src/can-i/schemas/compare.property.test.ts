@@ -1,6 +1,6 @@
 import type { Json } from '@restate-preflight/core/model'
 import Ajv from 'ajv'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { compareInputs } from './compare.ts'
 
@@ -93,11 +93,11 @@ const nestings: readonly ((a: Json, b: Json) => Keyword)[] = [
   (a) => ['patternProperties', { '^a': a }],
 ]
 
-it('never calls a change compatible after which Ajv refuses a value', { timeout: 120_000 }, () => {
+it('never calls a change compatible after which Ajv refuses a value', { timeout: 120_000 }, async () => {
   const ajv = new Ajv({ validateSchema: false })
   const decoder = { name: 'Ajv', unknownFields: 'as-declared', missingFields: 'as-declared' } as const
   let tested = 0
-  fc.assert(
+  await fc.assert(
     fc.property(revisions(2), ([before, after]) => {
       const { verdict, assumptions } = compareInputs(before, after, decoder)
       if (verdict !== 'compatible' || JSON.stringify(before) === JSON.stringify(after)) return

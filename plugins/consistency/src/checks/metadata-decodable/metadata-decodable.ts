@@ -34,7 +34,7 @@ export const metadataDecodable = defineCheck({
     if (stored === null) return notApplicable('the key does not exist')
     if (stored.notUnpacked === 'too-large') return unknown(errorRecord('RP5010', { target: target.id }))
     if (stored.notUnpacked === 'unsupported')
-      return notApplicable('the value is compressed, and this Node.js has no Zstandard')
+      return notApplicable('the value is compressed, and was read without Zstandard')
     const failure = stored.failure ?? stored.refusal
     if (failure === undefined) return
     const data = {
