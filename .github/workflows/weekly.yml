@@ -37,7 +37,11 @@ jobs:
         with:
           node-version-file: .node-version
       - uses: mamba-org/setup-micromamba@v3
-      # The runner has Rust, Maven and both JDKs.
+      # The runner has rustup, Maven and both JDKs.
+      - if: matrix.step == 'sdks' || matrix.step == 'short'
+        run: echo "JAVA_HOME=$JAVA_HOME_25_X64" >> "$GITHUB_ENV"
+      - if: matrix.step == 'sdks'
+        run: rustup update stable
       - if: matrix.step == 'sdks' || matrix.step == 'recipes'
         uses: actions/setup-go@v6
         with:

@@ -46,7 +46,7 @@ const goAt = async (version: string): Promise<Command> => {
   mkdirSync(join(cache, 'go'), { recursive: true })
   writeFileSync(
     `${program}.mod`,
-    `module service\ngo 1.25.0\nrequire github.com/restatedev/sdk-go v${version}\n`,
+    `module service\ngo 1.27.0\nrequire github.com/restatedev/sdk-go v${version}\n`,
   )
   await shellIn('go')`go build -mod=mod -modfile ${program}.mod -buildvcs=false -o ${program}`
   return [program]
@@ -113,7 +113,7 @@ export const toolchains: ReadonlyMap<string, Build> = new Map<string, Build>([
   ['go-old', () => go('old')],
   ['java-17', () => jvm('java', 'compiler', jdk(17))],
   ['java-25', () => jvm('java', 'compiler', jdk(25))],
-  ['kotlin', () => jvm('kotlin', 'kotlin', jdk(17))],
+  ['kotlin', () => jvm('kotlin', 'kotlin', jdk(25))],
   ['rust', () => rust('rust', 'newest')],
   ['rust-old', () => rust('rust/old', 'old')],
 ])

@@ -18,8 +18,9 @@
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.13.0</version>
+        <version>3.16.0</version>
         <configuration>
+          <!-- The SDK has another state machine before JDK 23, which `java-17` tests. -->
           <release>17</release>
           <compilerArgs><arg>-Xlint:all,-classfile</arg><arg>-Werror</arg></compilerArgs>
         </configuration>

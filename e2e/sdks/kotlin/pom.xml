@@ -19,9 +19,9 @@
       <plugin>
         <groupId>org.jetbrains.kotlin</groupId>
         <artifactId>kotlin-maven-plugin</artifactId>
-        <version>2.2.10</version>
+        <version>2.4.21</version>
         <configuration>
-          <jvmTarget>17</jvmTarget>
+          <jvmTarget>25</jvmTarget>
           <args><arg>-Werror</arg></args>
           <compilerPlugins><plugin>kotlinx-serialization</plugin></compilerPlugins>
         </configuration>
@@ -29,14 +29,14 @@
           <dependency>
             <groupId>org.jetbrains.kotlin</groupId>
             <artifactId>kotlin-maven-serialization</artifactId>
-            <version>2.2.10</version>
+            <version>2.4.21</version>
           </dependency>
         </dependencies>
       </plugin>
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <configuration><kotlin><ktfmt/></kotlin></configuration>
+        <configuration><kotlin><ktfmt><version>0.64</version></ktfmt></kotlin></configuration>
       </plugin>
     </plugins>
   </build>

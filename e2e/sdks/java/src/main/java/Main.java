@@ -80,10 +80,9 @@ public final class Main {
   }
 
   static String poll(Context ctx, long readyAtMs) {
-    ctx.run(
-        () -> {
-          if (System.currentTimeMillis() < readyAtMs) throw new IllegalStateException("not ready");
-        });
+    ctx.run(() -> {
+      if (System.currentTimeMillis() < readyAtMs) throw new IllegalStateException("not ready");
+    });
     return "ready";
   }
 

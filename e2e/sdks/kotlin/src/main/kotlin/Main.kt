@@ -23,7 +23,7 @@ val approval = durablePromiseKey<String>("approval")
 
 enum class Product {
   tea,
-  rice
+  rice,
 }
 
 @Serializable class Order(val sku: String, val quantity: Int, val note: String? = null)
@@ -33,7 +33,7 @@ class AddedOptional(
     val sku: String,
     val quantity: Int,
     val note: String? = null,
-    val coupon: String? = null
+    val coupon: String? = null,
 )
 
 @Serializable
@@ -41,7 +41,7 @@ class AddedRequired(
     val sku: String,
     val quantity: Int,
     val note: String? = null,
-    val currency: String
+    val currency: String,
 )
 
 @Serializable class RemovedOptional(val sku: String, val quantity: Int)
@@ -62,14 +62,15 @@ class AddedRequired(
 
 inline fun <reified I, reified O, C : Context> handler(
     name: String,
-    noinline body: suspend (C, I) -> O
+    noinline body: suspend (C, I) -> O,
 ): HandlerDefinition<I, O> =
     HandlerDefinition.of(
         name,
         if (name == "run") HandlerType.WORKFLOW else HandlerType.SHARED,
         json.create(typeTag<I>()),
         json.create(typeTag<O>()),
-        HandlerRunner.of(json, runner = body))
+        HandlerRunner.of(json, runner = body),
+    )
 
 inline fun <reified T> echo(name: String) = handler(name) { _: Context, value: T -> value }
 
@@ -87,8 +88,8 @@ val shapes =
         changed<Widened>(),
         changed<Narrowed>(),
         changed<Enumerated>(),
-        changed<Listed>()) +
-        (if (revision == 0) listOf("Used", "Unused") else listOf("Added")).map { echo<Order>(it) }
+        changed<Listed>(),
+    ) + (if (revision == 0) listOf("Used", "Unused") else listOf("Added")).map { echo<Order>(it) }
 
 val read =
     handler("read") { ctx: Context, request: String ->
