@@ -54,7 +54,14 @@ for (const [name, schema] of reportSchemas())
   await writeFile(`dist/schema/${name}-v2.schema.json`, `${JSON.stringify(schema, null, 2)}\n`)
 
 await cp(
-  join(dirname(createRequire(import.meta.url).resolve('grpc-health-check/package.json')), 'proto'),
+  join(
+    dirname(
+      createRequire(new URL('../server/package.json', import.meta.url)).resolve(
+        'grpc-health-check/package.json',
+      ),
+    ),
+    'proto',
+  ),
   'dist/proto',
   {
     recursive: true,
