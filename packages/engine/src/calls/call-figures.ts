@@ -41,20 +41,24 @@ export const withAllFailing = (
   ),
 ]
 
-/** The figures of the calls within a window. `open` also counts the calls that are in no group. */
-export const figuresOf = (
-  groups: readonly CallGroup[],
-  open: number,
-  windowSeconds: number,
-): Omit<CallFigures, 'isEstimate'> => {
-  const steps = divideIntoSteps(groups, windowSeconds / seriesSteps)
+/** The numbers of calls within a window. `open` also counts the calls that are in no group. */
+export const countCalls = (groups: readonly CallGroup[], open: number): CallCounts => {
   const ended = groups.filter((group) => !isOpen(group))
-  const calls = countOf(ended) + open
+  const failed = failedIn(ended) + Math.min(failedIn(groups.filter(isOpen)), open)
+  return { calls: countOf(ended) + open, failed, open }
+}
+
+type CallCounts = Pick<CallFigures, 'calls' | 'failed' | 'open'>
+
+/** The durations, the rate and the series of these calls. */
+export const measureCalls = (
+  groups: readonly CallGroup[],
+  { calls }: CallCounts,
+  windowSeconds: number,
+): Omit<CallFigures, 'isEstimate' | keyof CallCounts> => {
+  const steps = divideIntoSteps(groups, windowSeconds / seriesSteps)
   const [medianMs = null, p90Ms = null] = measureDurations(groups, [0.5, 0.9])
   return {
-    calls,
-    failed: failedIn(ended) + Math.min(failedIn(groups.filter(isOpen)), open),
-    open,
     medianMs,
     p90Ms,
     perMinute: Math.round((6_000 * countOf(steps.flat())) / windowSeconds) / 100,

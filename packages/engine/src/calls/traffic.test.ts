@@ -52,6 +52,19 @@ it('puts the worst first, and sums up each service', () => {
   expect(services).toMatchObject([{ service: 'Cart', state: 'outage', calls: 906, failed: 5, open: 6 }])
 })
 
+it('keeps the worst handlers in a short list, and still counts the others in their service', () => {
+  const snapshot = snapshotOf(
+    calls(900, [0, 50], { handler: 'busy' }),
+    calls(5, [0, 40], { ...retried, handler: 'broken' }),
+  )
+  const all = trafficOf(snapshot)!
+  expect(trafficOf(snapshot, { handlers: 1, services: 1 })).toEqual({
+    ...all,
+    handlers: all.handlers.slice(0, 1),
+  })
+  expect(all.services).toMatchObject([{ calls: 905, medianMs: 40 }])
+})
+
 it.for([
   ['a call that keeps failing', facts.failingCalls, [failingCalls({ oldestSeconds: 90 })], 'doubt'],
   ['a paused call', facts.failingCalls, [failingCalls({ status: 'paused', oldestSeconds: 1 })], 'doubt'],

@@ -13,8 +13,9 @@ import {
 import type { CallGroup } from '@restate-preflight/core/model'
 import { findBlockedHandlers } from './blocked-handlers.ts'
 import {
-  figuresOf,
+  countCalls,
   frequentErrors,
+  measureCalls,
   seriesSteps,
   weighted,
   withAllFailing,
@@ -31,8 +32,14 @@ import type {
 } from './traffic-report.ts'
 import { savedOpenCalls } from './open-calls.ts'
 
-/** The calls of all handlers, from the counts of the judge. Undefined unless services and their calls were read. */
-export const trafficOf = (snapshot: Snapshot): TrafficReport | undefined => {
+/** How many handlers and services are listed. */
+interface Listed {
+  readonly handlers?: number
+  readonly services?: number
+}
+
+/** The calls of the handlers, worst first, from the counts of the judge. Undefined unless services and their calls were read. */
+export const trafficOf = (snapshot: Snapshot, listed: Listed = {}): TrafficReport | undefined => {
   const registered = valueOf(snapshot, facts.services)
   const open = valueOf(snapshot, facts.invocations)?.open.filter(({ status }) => status !== 'scheduled')
   const outcomes = valueOf(snapshot, facts.outcomes)
@@ -47,59 +54,70 @@ export const trafficOf = (snapshot: Snapshot): TrafficReport | undefined => {
   const isEstimate = sample !== undefined || counted === undefined
   const problems = problemsIn(snapshot)
   const byName = new Map(registered.map((service) => [service.name, service]))
-  const handlers = [...byHandler([...registeredHandlers(snapshot), ...groups, ...open])]
-    .map(([key, { service, handler }]): HandlerTraffic => {
+  const weightedOf = (one: Pick<CallGroup, 'service' | 'handler'>): readonly CallGroup[] =>
+    groupsOf.get(handlerKey(one))?.map(weighted) ?? []
+  const ranked = [...byHandler([...registeredHandlers(snapshot), ...groups, ...open])]
+    .map(([key, { service, handler }]) => {
       const own = groupsOf.get(key) ?? []
       // Groups lack the calls that an operator has paused, and come from a later query.
       const opened = Math.max(countOf(openOf.get(key) ?? []), isEstimate ? 0 : countOf(own.filter(isOpen)))
-      const figures = figuresOf(own.map(weighted), opened, windowSeconds)
-      const verdict = verdicts.get(key)
-      const unproven = `no recent call to ${key} is known to have succeeded`
+      const counts = countCalls(own.map(weighted), opened)
       const calm: Judged =
-        figures.calls === 0 || hasGoodCalls(own, verdict)
-          ? { state: figures.calls === 0 ? 'idle' : 'fine', problem: null }
-          : { state: 'doubt', problem: unproven }
-      return {
-        service,
-        handler,
-        ...(problems.get(key) ?? calm),
-        ...figures,
-        isEstimate,
-        isRetained: retainsCalls(byName.get(service), handler),
-        errors: frequentErrors(own.map(weighted)),
-        ...(problems.has(key) &&
-          opened > 0 && {
-            openCalls: savedOpenCalls(snapshot, { service, handler, isEstimate }).slice(0, 3),
-          }),
-        ...(verdict && { reasoning: reasoningOf(verdict) }),
-      }
+        counts.calls === 0 || hasGoodCalls(own, verdicts.get(key))
+          ? { state: counts.calls === 0 ? 'idle' : 'fine', problem: null }
+          : { state: 'doubt', problem: `no recent call to ${key} is known to have succeeded` }
+      return { service, handler, ...(problems.get(key) ?? calm), ...counts }
     })
     .sort((a, b) => worstFirst(a, b) || compareText(a.handler, b.handler))
+  const handlers = ranked.slice(0, listed.handlers).map((counted): HandlerTraffic => {
+    const { service, handler } = counted
+    const [own, verdict] = [weightedOf(counted), verdicts.get(handlerKey(counted))]
+    return {
+      ...counted,
+      ...measureCalls(own, counted, windowSeconds),
+      isEstimate,
+      isRetained: retainsCalls(byName.get(service), handler),
+      errors: frequentErrors(own),
+      ...(problems.has(handlerKey(counted)) &&
+        counted.open > 0 && {
+          openCalls: savedOpenCalls(snapshot, { service, handler, isEstimate }).slice(0, 3),
+        }),
+      ...(verdict && { reasoning: reasoningOf(verdict) }),
+    }
+  })
   const addresses = new Map(valueOf(snapshot, facts.deployments)?.map(({ id, address }) => [id, address]))
-  const services = [...Map.groupBy(handlers, ({ service }) => service)]
-    .map(([service, own]): ServiceTraffic => ({
-      service,
-      revision: byName.get(service)?.revision ?? null,
-      address: addresses.get(byName.get(service)?.deployment ?? '') ?? null,
-      state: own[0]?.state ?? 'idle',
-      problem: own[0]?.problem ?? null,
-      ...figuresOf(
-        own.flatMap((one) => groupsOf.get(handlerKey(one)) ?? []).map(weighted),
-        own.reduce((sum, one) => sum + one.open, 0),
-        windowSeconds,
-      ),
-      isEstimate: own.some((one) => one.isEstimate),
-    }))
+  const services = [...Map.groupBy(ranked, ({ service }) => service)]
+    .map(([service, all]) => {
+      const own = all.flatMap(weightedOf)
+      const opened = all.reduce((sum, one) => sum + one.open, 0)
+      return {
+        own,
+        service,
+        revision: byName.get(service)?.revision ?? null,
+        address: addresses.get(byName.get(service)?.deployment ?? '') ?? null,
+        state: all[0]?.state ?? 'idle',
+        problem: all[0]?.problem ?? null,
+        ...countCalls(own, opened),
+      }
+    })
     .sort(worstFirst)
+    .slice(0, listed.services)
+    .map(({ own, ...counted }): ServiceTraffic => ({
+      ...counted,
+      ...measureCalls(own, counted, windowSeconds),
+      isEstimate,
+    }))
   const stepSeconds = windowSeconds / seriesSteps
-  return { windowSeconds, stepSeconds, handlerCount: handlers.length, handlers, services }
+  return { windowSeconds, stepSeconds, handlerCount: ranked.length, handlers, services }
 }
 
 type Judged = Pick<JudgedCalls, 'state' | 'problem'>
 
 const states: readonly TrafficState[] = ['outage', 'doubt', 'fine', 'idle']
 
-const worstFirst = (a: JudgedCalls, b: JudgedCalls): number =>
+type Ranked = Pick<JudgedCalls, 'service' | 'state' | 'calls' | 'failed' | 'open'>
+
+const worstFirst = (a: Ranked, b: Ranked): number =>
   states.indexOf(a.state) - states.indexOf(b.state) ||
   b.failed - a.failed ||
   (a.state === 'fine' ? 0 : b.open - a.open) ||

@@ -97,7 +97,7 @@ export const servicesReportOf = (snapshot: Snapshot): ServicesReport | undefined
   }
   const deployments = valueOf(snapshot, facts.deployments)
   const outcomes = valueOf(snapshot, facts.outcomes)
-  const traffic = trafficOf(snapshot)
+  const traffic = trafficOf(snapshot, { handlers: maxHandlers, services: maxListed })
   const notes = unusedLimitNotes(snapshot)
   const byService = Map.groupBy(open, ({ service }) => service)
   return {
@@ -121,13 +121,7 @@ export const servicesReportOf = (snapshot: Snapshot): ServicesReport | undefined
       .slice(0, maxListed),
     ...(deployments !== undefined && { registrations: registrationsOf(deployments, services) }),
     ...(notes.length > 0 && { notes }),
-    ...(traffic && {
-      traffic: {
-        ...traffic,
-        handlers: traffic.handlers.slice(0, maxHandlers),
-        services: traffic.services.slice(0, maxListed),
-      },
-    }),
+    ...(traffic && { traffic }),
   }
 }
 
