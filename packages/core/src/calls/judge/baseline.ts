@@ -57,14 +57,18 @@ export const usualDuration = (groups: readonly CallGroup[]): number => {
   )
 }
 
-/** Consecutive calls in blocks of at least this size. The rest is left out. */
+/** Consecutive calls in blocks of at least this size, with one part for each group. The rest is left out. */
 const inBlocks = (series: readonly Slice[], size: number): readonly Slice['parts'][] => {
   const blocks: Slice['parts'][] = []
-  let [from, count] = [0, 0]
-  for (const [index, { parts }] of series.entries()) {
-    if (Math.round((count += countOf(parts))) < size) continue
-    blocks.push(series.slice(from, index + 1).flatMap((slice) => slice.parts))
-    ;[from, count] = [index + 1, 0]
+  const counts = new Map<CallGroup, number>()
+  let total = 0
+  for (const { parts } of series) {
+    for (const { group, count } of parts) counts.set(group, (counts.get(group) ?? 0) + count)
+    total += countOf(parts)
+    if (Math.round(total) < size) continue
+    blocks.push(Array.from(counts, ([group, count]) => ({ group, count })))
+    counts.clear()
+    total = 0
   }
   return blocks
 }

@@ -16,5 +16,8 @@ export const declaredSilenceSeconds = (
   return abort > defaultAbortSeconds ? abort : 0
 }
 
+/** Most services have the same few timeouts, which take long to parse. */
+const parsed = new Map<string, number>()
+
 const secondsOf = (duration: string | null | undefined): number =>
-  restateDurationMs(duration ?? '0s') / 1_000 || 0
+  parsed.getOrInsertComputed(duration ?? '0s', restateDurationMs) / 1_000 || 0

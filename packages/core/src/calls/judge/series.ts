@@ -23,34 +23,29 @@ export const seriesOf = (
   by: 'started' | 'changed' | ((group: CallGroup) => Ages),
 ): readonly Slice[] => {
   const agesOf = typeof by === 'function' ? by : (group: CallGroup) => group[by]
-  const distinct = new Set<number>()
-  for (const group of groups) for (const age of agesOf(group)) distinct.add(age)
-  const ages = [...distinct].sort((a, b) => b - a)
-  const partsByAge = new Map<number, Part[]>()
-  const add = (age: number, group: CallGroup, count: number): void => {
-    if (count <= 0) return
-    const parts = partsByAge.get(age)
-    if (parts === undefined) partsByAge.set(age, [{ group, count }])
-    else parts.push({ group, count })
+  const ages = [...new Set(groups.flatMap(agesOf))].sort((a, b) => b - a)
+  // Each age has a slice, and so has the time between it and the next one.
+  const slices: { readonly ageSeconds: number; readonly parts: Part[] }[] = []
+  const places = new Map(ages.map((age, index) => [age, 2 * index]))
+  const add = (place: number, ageSeconds: number, group: CallGroup, count: number): void => {
+    if (count > 0) (slices[place] ??= { ageSeconds, parts: [] }).parts.push({ group, count })
   }
-  const positions = new Map(ages.map((age, index) => [age, index]))
   for (const group of groups) {
     const [oldest, newest] = agesOf(group)
+    let place = places.get(oldest) ?? 0
     if (oldest <= newest || group.count < 2) {
-      add(oldest, group, group.count)
+      add(place, oldest, group, group.count)
       continue
     }
-    add(oldest, group, 1)
-    for (let index = positions.get(oldest) ?? 0, from = oldest; from > newest;) {
-      const to = ages[++index] ?? newest
-      add((from + to) / 2, group, ((group.count - 2) * (from - to)) / (oldest - newest))
+    add(place, oldest, group, 1)
+    for (let from = oldest; from > newest; place += 2) {
+      const to = ages[place / 2 + 1] ?? newest
+      add(place + 1, (from + to) / 2, group, ((group.count - 2) * (from - to)) / (oldest - newest))
       from = to
     }
-    add(newest, group, 1)
+    add(place, newest, group, 1)
   }
-  return Array.from(partsByAge, ([ageSeconds, parts]) => ({ ageSeconds, parts })).sort(
-    (a, b) => b.ageSeconds - a.ageSeconds,
-  )
+  return slices.filter(Boolean)
 }
 
 /** Whether these calls have not ended. */
