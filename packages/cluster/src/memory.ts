@@ -1,4 +1,4 @@
-import { measureJson } from '@restate-preflight/core/host'
+import { maxJsonBytesPerCharacter, measureJson } from '@restate-preflight/core/host'
 
 const mebibyte = 2 ** 20
 
@@ -20,8 +20,9 @@ let allowedBytes: number | undefined
 /** Most runs do not need to load this module. */
 const heapLimit = (): number => process.getBuiltinModule('node:v8').getHeapStatistics().heap_size_limit
 
-/** Whether a JSON text can be parsed. */
-export const jsonFitsInMemory = (text: string): boolean => fitsInMemory(measureJson(text).memoryBytes)
+/** Whether a JSON text can be parsed. It is only measured if the worst text of its length would not fit. */
+export const jsonFitsInMemory = (text: string): boolean =>
+  fitsInMemory(maxJsonBytesPerCharacter * text.length) || fitsInMemory(measureJson(text).memoryBytes)
 
 /** Follows "is", for an input that does not fit. */
 export const tooLargeForMemory = 'too large for the memory of this process'

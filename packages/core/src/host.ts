@@ -132,7 +132,7 @@ export type {
 export type { Restarts } from './facts/restarts-fact.ts'
 export { serviceFacts } from './facts/service-facts.ts'
 export { refuseUnknownVersion } from './input/format-version.ts'
-export { measureJson } from './input/json-size.ts'
+export { maxJsonBytesPerCharacter, measureJson } from './input/json-size.ts'
 export { looksLikeDatabase } from './input/looks-like-database.ts'
 export { askedPauseMs } from './input/retry-after.ts'
 export { clusterStateTable } from './lifecycle/cluster-states.ts'

@@ -55,7 +55,12 @@ export interface CountRow extends GroupRow {
 
 /** The open calls by handler, deployment and status, from all callers. */
 export const openCallsIn = (rows: readonly CountRow[]): readonly OpenCalls[] =>
-  [...Map.groupBy(rows, (row) => `${handlerKey(row)} ${row.deployment ?? ''} ${row.status}`)]
+  [
+    ...Map.groupBy(
+      rows.filter(({ status }) => status !== 'completed'),
+      (row) => `${handlerKey(row)} ${row.deployment ?? ''} ${row.status}`,
+    ),
+  ]
     .sort(([a], [b]) => compareText(a, b))
     .flatMap(([, same]): readonly OpenCalls[] => {
       const [first] = same.toSorted((a, b) => compareText(a.example ?? '', b.example ?? ''))

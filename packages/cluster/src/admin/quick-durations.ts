@@ -25,6 +25,7 @@ export const spreadIn = ({
   readonly count: number
   readonly took_ms: number
 }): Pick<CallGroup, 'spread'> => {
+  if (quick === '') return {}
   const below = quick.split(' ').map(Number)
   const bins = boundsMs
     .map((ms, index) => [ms, (below[index] ?? 0) - (below[index - 1] ?? 0)] as const)

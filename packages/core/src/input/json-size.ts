@@ -9,6 +9,11 @@ export interface JsonSize {
   readonly memoryBytes: number
 }
 
+const bytesPer = { character: 3, container: 128, comma: 40 }
+
+/** The highest `memoryBytes` for each character of a text. */
+export const maxJsonBytesPerCharacter = bytesPer.character + bytesPer.container
+
 /** Entries are not counted below this depth. */
 const countedDepth = 128
 
@@ -32,7 +37,8 @@ export const measureJson = (text: string): JsonSize => {
       commasByDepth[level] = 0
     } else if ((code === closeBrace || code === closeBracket) && level > 0) level--
   }
-  const memoryBytes = 3 * text.length + 128 * containers + 40 * commas
+  const memoryBytes =
+    bytesPer.character * text.length + bytesPer.container * containers + bytesPer.comma * commas
   return { values: commas + containers, depth, entries: mostCommas + 1, memoryBytes }
 }
 

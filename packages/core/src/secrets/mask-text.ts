@@ -22,14 +22,18 @@ export const maskText = (text: string): string => {
   return maskWords(withoutUrlSecrets)
 }
 
-/** Masks each text in plain data. */
-export const maskTexts = <T>(value: T): T => {
-  if (typeof value === 'string') return maskText(value) as T
-  if (typeof value !== 'object' || value === null) return value
-  if (Array.isArray(value)) return value.map(maskTexts) as T
-  const masked = { ...value } as Record<string, unknown>
-  for (const name of Object.keys(masked)) masked[name] = maskTexts(masked[name])
-  return masked as T
+/** Masks each text in plain data. Rows repeat their names and IDs, so each distinct text is masked once. */
+export const maskTexts = <T>(data: T): T => {
+  const texts = new Map<string, string>()
+  const visit = (value: unknown): unknown => {
+    if (typeof value === 'string') return texts.getOrInsertComputed(value, maskText)
+    if (typeof value !== 'object' || value === null) return value
+    if (Array.isArray(value)) return value.map(visit)
+    const masked: Record<string, unknown> = { ...value }
+    for (const name in masked) masked[name] = visit(masked[name])
+    return masked
+  }
+  return visit(data) as T
 }
 
 /** The URL or ARN of a deployment as it is stored and shown. Like Restate, it ignores credentials and the query. */
