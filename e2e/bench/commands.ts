@@ -77,7 +77,7 @@ const printTable = (usual: Costs, large: Costs): void => {
 }
 
 /** The recorded ratios of CPU time that miss their goal. */
-const missed: Readonly<Record<string, number>> = { trend: 3.3, 'page: cluster': 3.8 }
+const missed: Readonly<Record<string, number>> = { trend: 4.6, 'page: cluster': 3.7 }
 
 const printGoals = (large: Costs): void => {
   const cpuOf = (name: string): number => large.get(name)?.cpuSeconds ?? NaN
@@ -103,7 +103,7 @@ const printGoals = (large: Costs): void => {
       figure: 'calls of one handler ÷ all',
       value: cpuOf('calls Service0/add') / cpuOf('calls'),
       goal: 0.33,
-      recorded: 0.51,
+      recorded: 0.43,
     },
     { figure: 'MB of serve', value: Math.max(...pages.map(megabytesOf)), goal: 512 },
   ]
