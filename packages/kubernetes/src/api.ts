@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import { request as httpRequest, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http'
 import { request as httpsRequest, type RequestOptions } from 'node:https'
 import { text } from 'node:stream/consumers'
+import { checkServerIdentity } from 'node:tls'
 import { PreflightError } from '@restate-preflight/core'
 import { ApiError } from './api-error.ts'
 import { type ApiRequest, methods, pathOf } from './api-request.ts'
@@ -59,10 +60,12 @@ export const openKubernetes = (options: KubernetesOptions = {}): KubernetesApi =
  * @throws PreflightError RP2502.
  */
 export const connectionTo = async (
-  { config, loginProgram, impersonation, timeoutMs }: KubernetesApi,
+  { config, loginProgram, impersonation, certifiedIp, timeoutMs }: KubernetesApi,
   signal: AbortSignal,
 ): Promise<{ readonly server: string; readonly options: RequestOptions }> => {
   const options: RequestOptions = {}
+  if (certifiedIp !== undefined)
+    options.checkServerIdentity = (_, certificate) => checkServerIdentity(certifiedIp, certificate)
   const apply = async (): Promise<void> => {
     if (loginProgram !== undefined) Object.assign(options, await optionsFrom(loginProgram, timeoutMs))
     await config.applyToHTTPSOptions(options)

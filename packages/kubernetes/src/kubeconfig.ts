@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs'
+import { isIP } from 'node:net'
 import { homedir } from 'node:os'
 import { delimiter, dirname, join, resolve } from 'node:path'
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js'
@@ -16,6 +17,8 @@ export interface Credentials {
   readonly loginProgram?: LoginProgram | undefined
   /** The headers with which the user acts as another one. */
   readonly impersonation?: Readonly<Record<string, string[]>>
+  /** An IP address in `tls-server-name`, which `config` then lacks: TLS cannot send it, but the certificate must have it. */
+  readonly certifiedIp?: string | undefined
 }
 
 /** The variables of the environment. */
@@ -87,6 +90,9 @@ const inContext = (
   const protocol = URL.parse(cluster?.server ?? '')?.protocol ?? ''
   if (cluster === null || !/^https?:$/.test(protocol))
     throw new PreflightError('RP1061', `The context "${context}" of the kubeconfig has no valid server.`)
+  const { tlsServerName = '', ...unnamed } = cluster
+  const certifiedIp = isIP(tlsServerName) === 0 ? undefined : tlsServerName
+  if (certifiedIp !== undefined) config.clusters = [unnamed]
   if (protocol === 'http:' && !cluster.skipTLSVerify) {
     // For `kubectl proxy`. The client refuses HTTP without this setting. As in kubectl, no credentials are sent.
     config.clusters = [{ ...cluster, skipTLSVerify: true }]
@@ -96,10 +102,10 @@ const inContext = (
   const program = user?.exec as LoginProgram | null | undefined
   try {
     const impersonation = buildImpersonation(files, config.getContextObject(context)?.user)
-    if (user === null || program == null) return { config, context, impersonation }
+    if (user === null || program == null) return { config, context, impersonation, certifiedIp }
     config.users = [{ ...user, exec: undefined }]
     const info = program.provideClusterInfo === true && { cluster: describeCluster(files, cluster) }
-    return { config, context, impersonation, loginProgram: { ...program, ...info } }
+    return { config, context, impersonation, certifiedIp, loginProgram: { ...program, ...info } }
   } catch (cause) {
     const message = `The context "${context}" of the kubeconfig is invalid: ${messageOf(cause)}.`
     throw new PreflightError('RP1061', message, { cause })
