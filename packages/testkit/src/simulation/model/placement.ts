@@ -57,8 +57,8 @@ export const lead = (model: ClusterModel): ClusterModel => {
 }
 
 /**
- * Each leader creates a segment with its own sequencer, without log servers that are being removed. This requires that enough log servers
- * of the last segment run to seal it.
+ * Each leader creates a segment with its own sequencer, without log servers that are being removed, and with those that a narrow one lacks.
+ * This requires that enough log servers of the last segment run to seal it.
  */
 export const extendLogs = (model: ClusterModel): ClusterModel => {
   if (controller(model) === undefined) return model
@@ -86,12 +86,14 @@ export const extendLogs = (model: ClusterModel): ClusterModel => {
       const log = known.get(id)
       const sequencer = epoch?.leader
       const tail = log?.chain.at(-1)
+      const others = servers.filter((server) => server !== sequencer?.id)
       const isRight =
-        isSame(tail?.sequencer ?? null, sequencer ?? null) &&
-        !(tail?.nodeset.some((id) => draining.has(id)) ?? false)
+        tail !== undefined &&
+        isSame(tail.sequencer, sequencer ?? null) &&
+        tail.nodeset.length >= Math.min(size, others.length + 1) &&
+        !tail.nodeset.some((id) => draining.has(id))
       if (sequencer == null || isRight || !canSeal(tail)) return log === undefined ? [] : [log]
       writes += 1
-      const others = servers.filter((server) => server !== sequencer.id)
       const nodeset = [sequencer.id, ...ranked(model.seed, id, others, size - 1)]
       const segment = {
         baseLsn: tail === undefined ? 1 : Math.max(tail.baseLsn + 1, (epoch?.epoch ?? 0) + 1),
