@@ -154,7 +154,6 @@ const sayingYes = async (asked: readonly string[], way: Way, outage: Outage): Pr
     ...(way.isFabricOnly && {
       clusters: { shop: { addresses: [cluster.node('n1').address], ingress: { probes: false } } },
     }),
-    history: { file: `${config}.db` },
   }
   await writeFile(config, JSON.stringify(settings))
   const flags = ['--config', config, ...(await way.flags(cluster))]
@@ -202,7 +201,9 @@ const saysYes = async (
 const isHealthy = async (flags: readonly string[], env: Record<string, string>): Promise<boolean> => {
   const [port] = await findFreePorts(1)
   const url = `http://127.0.0.1:${port}`
-  const serving = execa(binary(), ['serve', ...flags, ...apartFromPace, '--listen', `127.0.0.1:${port}`], {
+  // The other commands get no history: one that is named and does not exist yet would refuse restarts.
+  const own = ['--history', fixture(`${randomUUID()}.db`), '--listen', `127.0.0.1:${port}`]
+  const serving = execa(binary(), ['serve', ...flags, ...apartFromPace, ...own], {
     env,
     reject: false,
   })
