@@ -11,8 +11,8 @@ export interface Vpn extends AsyncDisposable {
   readonly hits: number
 }
 
-/** TLS hides what a connection is for. Only a port-forward that carries calls sends this many bytes. */
-const busyBytes = 3_500
+/** TLS hides what a connection is for. Opening a port-forward takes about 2,650 bytes, so only one with calls sends this many. */
+const busyBytes = 3_000
 
 /** Starts a relay on 127.0.0.1, in which a fault hits the first `count` port-forwards in the middle of their calls. */
 export const startVpn = async (to: string, fault: Fault, count: number): Promise<Vpn> => {
