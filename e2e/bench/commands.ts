@@ -77,7 +77,7 @@ const printTable = (usual: Costs, large: Costs): void => {
 }
 
 /** The recorded ratios of CPU time that miss their goal. */
-const missed: Readonly<Record<string, number>> = { trend: 4.6, 'page: cluster': 3.7 }
+const missed: Readonly<Record<string, number>> = { trend: 3.3, 'page: cluster': 3.7 }
 
 const printGoals = (large: Costs): void => {
   const cpuOf = (name: string): number => large.get(name)?.cpuSeconds ?? NaN
