@@ -44,7 +44,7 @@ export const configPage = (file: string, plugins: readonly Plugin[]): Promise<st
     'Paths are relative to the main configuration file. A plugin is also searched relative to the imported file that names it, and a package next to the installed command. If a path exists in both places, both plugins run. If they have the same namespace, the imported one is left out with a warning.',
     ...sections.flatMap(([name, keys]) => [`## ${titleOf(name, interfaces)}`, table(name, keys)]),
     '## Built-in profiles',
-    `A profile with the same name in the configuration replaces a built-in profile, and runs print a warning about the settings that it loses. To keep them, add \`extends\` with that name. The cost is for a healthy cluster with ${typicalSize.nodes} nodes and ${typicalSize.partitions} partitions, while its metadata does not change.`,
+    `A profile with the same name in the configuration changes only the settings that it names. To start without the others, add \`extends: default\`. The cost is for a healthy cluster with ${typicalSize.nodes} nodes and ${typicalSize.partitions} partitions, while its metadata does not change.`,
     markdownTable(
       ['profile', 'purpose', 'cost', 'settings'],
       Object.entries(builtinProfiles).map(([name, profile]) => [

@@ -50,16 +50,3 @@ describe('the severity of a check', () => {
     expect(screen).not.toContain('configured severity')
   })
 })
-
-it.each([
-  ['check audit', 'audit: { skip: [services] }', 'audit'],
-  ['gate pre-deploy', 'pre-deploy: { failOn: medium }', 'pre-deploy'],
-  ['check nightly', 'audit: {}, nightly: { extends: audit }', 'audit'],
-  ['check audit -q', 'audit: {}', undefined],
-  ['check', 'audit: {}, default: {}', undefined],
-  ['check audit', 'audit: { extends: audit }', undefined],
-  ['check audit', 'audit: { costly: false, failOn: high, failOnUnknown: never }', undefined],
-])('%s with the profiles { %s } asks to extend %s', async (line, profiles, name) => {
-  const { stderr } = await run(line, `profiles: { ${profiles} }`)
-  expect(/add `extends: ([\w-]+)`/.exec(stderr)?.[1]).toBe(name)
-})

@@ -38,24 +38,24 @@ export const profileOf = (name: string, config: Config): Omit<ProfileConfig, 'ex
   )
 
 /**
- * A profile, followed by those that it inherits from.
+ * A profile, followed by those that it inherits from. By default, it extends the built-in profile with its name.
  * @throws PreflightError RP1003 if the profile does not exist.
  */
 export const layersOf = (name: string, config: Config): readonly ProfileConfig[] => {
   const configured = ownEntry(config.profiles ?? {}, name)
   if (configured === undefined) return [builtinProfile(name, config)]
-  const base = configured.extends
+  const base = configured.extends ?? (Object.hasOwn(builtinProfiles, name) ? name : undefined)
   if (base === undefined) return [configured]
   return [configured, ...(base === name ? [builtinProfile(base, config)] : layersOf(base, config))]
 }
 
-/** The built-in gate that a profile is, replaces or extends. */
+/** The built-in gate that a profile is or extends. */
 export const gateOfProfile = (name: string, config: Config): 'pre-deploy' | 'maintenance' | null =>
   [name, ...layersOf(name, config).map((layer) => layer.extends)].find(
     (one) => one === 'pre-deploy' || one === 'maintenance',
   ) ?? null
 
-/** Whether a profile is, replaces or extends `audit`. */
+/** Whether a profile is or extends `audit`. */
 export const isAuditProfile = (name: string, config: Config): boolean =>
   name === 'audit' || layersOf(name, config).some((layer) => layer.extends === 'audit')
 

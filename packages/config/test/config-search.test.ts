@@ -22,7 +22,7 @@ const search = async (...files: readonly string[]) => {
   return {
     file: short(loaded.file),
     failOn: loaded.config.failOn,
-    warnings: configWarnings(loaded, []),
+    warnings: configWarnings(loaded),
     waivers: short(waiversPath({ ...loaded, cwd, file: null })),
   }
 }

@@ -33,9 +33,7 @@ export default class ConfigValidate extends PreflightCommand {
     )
     if (waivers !== undefined)
       this.log(`${waivers.file}: valid, ${counted(waivers.waivers.length, 'waiver')}.`)
-    const profiles = Object.keys(loaded.config.profiles ?? {})
-    this.warnAbout(loaded, flags, profiles)
-    for (const name of profiles) {
+    for (const name of Object.keys(loaded.config.profiles ?? {})) {
       const words = policyWords(this.settingsFrom(loaded, flags, name))
       this.log([`\nGate of profile ${name}:`, ...words.map((line) => `  ${line}`)].join('\n'))
     }

@@ -27,7 +27,7 @@ type Flags = SettingFlags & {
 
 /** The base class of all commands. */
 export abstract class PreflightCommand extends Command {
-  /** A command can resolve its settings several times. */
+  /** `serve` reads its configuration again after each change. */
   readonly #warnings = new Set<string>()
 
   /** Rejects, so that `main` reports the error. oclif would set the exit code to 1, which means that a check failed. */
@@ -54,14 +54,12 @@ export abstract class PreflightCommand extends Command {
     keepStdoutForOutput()
     const loaded = await loadConfig({ cwd: process.cwd(), env: process.env, path: flags.config })
     await validateOutput(loaded, formatNames)
-    this.warnAbout(loaded, flags, [])
+    if (flags.problems !== true) this.#warnAbout(loaded)
     return loaded
   }
 
-  /** Prints the warnings about the configuration and these profiles to stderr, unless `-q` is set. */
-  protected warnAbout(config: LoadedConfig, flags: Flags, profiles: readonly string[]): void {
-    if (flags.problems === true) return
-    for (const text of configWarnings(config, profiles)) {
+  #warnAbout(config: LoadedConfig): void {
+    for (const text of configWarnings(config)) {
       if (!this.#warnings.has(text))
         process.stderr.write(`${fitLine('▲ ', printable(text), standardStreams().stderr)}\n`)
       this.#warnings.add(text)
@@ -94,12 +92,10 @@ export abstract class PreflightCommand extends Command {
   protected settingsOfWords(config: LoadedConfig, flags: Flags, words: readonly unknown[]): Settings {
     const { profile, select } = meaningOfWords(words.map(String), profileNames(config.config))
     const selected = [...(flags.select ?? []), ...select]
-    const settings = this.settingsFrom(
+    return this.settingsFrom(
       config,
       { ...flags, select: selected.length === 0 ? undefined : selected },
       profile,
     )
-    this.warnAbout(config, flags, [settings.profile])
-    return settings
   }
 }

@@ -40,7 +40,7 @@ export interface ConfigFile {
   readonly builtinPlugins?: boolean
   /** With `all`, each custom check has `required: true`, unless `checks` sets it to false. With `true`, those about services only warn in `pre-deploy`, `maintenance` and the profiles that extend them. With `false`, none runs there. Default `all`. */
   readonly enforceCustomChecks?: boolean | 'all'
-  /** Profiles by name. A profile with the name of a built-in profile replaces it. */
+  /** Profiles by name. A profile with the name of a built-in profile extends it, unless `extends` names another. */
   readonly profiles?: { readonly [name: string]: ProfileConfig }
   /** Settings of checks by check ID: `off`, a severity, or an object. */
   readonly checks?: { readonly [checkId: string]: 'off' | Severity | CheckConfig }
