@@ -91,7 +91,7 @@ inputs:
     description: How long to wait until the gate passes, or the deployment can be registered or removed, for example 5m. With verify, how long to wait for its registration.
     default: ''
   gate:
-    description: Instead of check, run gate with this profile, for example pre-deploy. It also enforces custom checks about deployments, such as a freeze.
+    description: Instead of check, run gate with this profile, for example pre-deploy.
     default: ''
   profile:
     description: Built-in or configured profile, for example pre-deploy.

@@ -120,7 +120,10 @@ it.each<[string, number, Check, Use]>([
   ['a disabled freeze', 0, freeze, { config: { checks: { [rule.id]: 'off' } } }],
   ['a freeze of low severity', 0, freeze, { config: { checks: { [rule.id]: 'low' } } }],
   ['a freeze that is not enforced', 0, freeze, { config: { enforceCustomChecks: false } }],
-  ['a freeze in maintenance', 0, freeze, { profile: 'maintenance' }],
+  ['a freeze in maintenance', 1, freeze, { profile: 'maintenance' }],
+  ['no freeze in maintenance', 0, noFreeze, { profile: 'maintenance' }],
+  ['a skipped freeze in maintenance', 0, freeze, { profile: 'maintenance', flags: { skip: [rule.id] } }],
+  ['a freeze in an audit', 0, freeze, { profile: 'audit' }],
   ['a freeze that throws', 3, throwing, {}],
 ])('with %s, the gate exits with %i', async (_, exitCode, check, use) => {
   expect((await gate(check, use)).report.gate).toMatchObject({ exitCode, passed: exitCode === 0 })
@@ -146,9 +149,15 @@ describe('a refusal', () => {
     expect(text).toMatch(/^✗ \S+: [^]*✗ acme +C +1 failed\n[^]*MEDIUM {2}No register of 0 services/)
     expect(text).toContain('→ Ask the release manager.')
     expect(text.split('\n').slice(-3, -1)).toEqual([
-      '→ To deploy anyway, add `--skip acme/rule`.',
+      '→ To go ahead anyway, add `--skip acme/rule`.',
       'Failed: grade C · refused by acme/rule · exit 1 · ./deploy was not run',
     ])
+  })
+
+  it('is about a restart in maintenance', async () => {
+    const text = pretty((await gate(freeze, { profile: 'maintenance' })).report)
+    expect(text).toContain('No restart of 0 services')
+    expect(text).toContain('→ To go ahead anyway, add `--skip acme/rule`.')
   })
 
   it('does not blame an outage that does not count', async () => {

@@ -19,7 +19,7 @@ import {
 } from '../flags/flags.ts'
 import { withTargetFor } from '../connect/with-nodes.ts'
 import { outputsForAll, parseOutputs, writeOutput } from '../output/outputs.ts'
-import { prepare, waiversOf } from '../plugins/prepare.ts'
+import { prepareForGate, waiversOf } from '../plugins/prepare.ts'
 import { sharePlans } from '../plugins/shared-plans.ts'
 import { readRecording } from '../connect/source.ts'
 
@@ -98,7 +98,7 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     if (flags.all) return await this.checkAll(loaded, flags, argv, notices)
     const given = this.settingsOfWords(loaded, flags, argv)
     const outputs = parseOutputs(given.output, formatNames)
-    const prepared = await prepare(loaded, given)
+    const prepared = await prepareForGate(loaded, given)
     const settings = flags.from === undefined ? await withTargetFor(prepared.plan, given) : given
     const earlier = flags.since === undefined ? undefined : await readRecording(flags.since)
     const { report, recording } = await checkTarget(settings, {
@@ -129,7 +129,7 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     const settingsOf = (cluster?: string) => this.settingsOfWords(loaded, { ...flags, cluster }, words)
     const settings = this.settingsOfWords(loaded, flags, words)
     const outputs = outputsForAll(parseOutputs(settings.output, formatNames), allClustersFormatNames)
-    const prepareCluster = sharePlans(loaded, (own) => prepare(loaded, own))
+    const prepareCluster = sharePlans(loaded, (own) => prepareForGate(loaded, own))
     const clusters = []
     for (const own of configuredClusters(loaded).map(settingsOf))
       clusters.push({ settings: own, prepared: await prepareCluster(own) })

@@ -105,22 +105,22 @@ export const prepareForRestart = (loaded: LoadedConfig, settings: Settings): Pro
   )
 
 /**
- * The same for `gate`. `pre-deploy` also asks the checks with `facts.step`, whatever is selected.
+ * The same for `check` and `gate`. `pre-deploy` and `maintenance` also ask the checks with `facts.step`, whatever is selected.
  * @throws PreflightError RP1002 to RP1004, RP1101 to RP1108.
  */
 export const prepareForGate = async (loaded: LoadedConfig, settings: Settings): Promise<Prepared> => {
   const prepared = await prepare(loaded, settings)
-  if (!enforcesCustomChecks(loaded.config) || settings.gate !== 'pre-deploy') return prepared
+  if (!enforcesCustomChecks(loaded.config) || settings.gate === null) return prepared
   const { planned } = planChecks(prepared.plugins, {
     select: [],
     skip: [],
     settings: requireCustomChecks(settings, prepared.plugins, loaded.config),
     forStep: true,
   })
-  const ofDeployment = planned.filter(({ check }) =>
+  const ofStep = planned.filter(({ check }) =>
     prepared.plan.left.some((one) => one.check === check && one.reason === 'needs-step'),
   )
-  return { ...prepared, plan: { ...prepared.plan, ofDeployment } }
+  return { ...prepared, plan: { ...prepared.plan, ofStep } }
 }
 
 /**

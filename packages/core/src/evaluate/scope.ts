@@ -9,7 +9,8 @@ export const isAboutServices = (check: Check): boolean =>
   Object.values(check.facts).some(({ scope }) => scope === 'services')
 
 /** Why a check with `facts.step` is skipped in other runs. */
-export const onlyForSteps = 'it only runs in can-i, plan, the guard and gate pre-deploy'
+export const onlyForSteps =
+  'it only runs in can-i, plan, the guard, and the profiles pre-deploy and maintenance'
 
 /** Whether a check judges an operation, such as a restart or a deployment. */
 export const isAboutStep = (check: Check): boolean =>

@@ -25,7 +25,7 @@ export const givenFacts = {
     id: 'run.step',
     per: 'cluster',
     summary:
-      'the question of can-i, plan, the guard or gate pre-deploy; a check that declares it runs only there',
+      'the question of can-i, plan, the guard, or the profile pre-deploy or maintenance; a check that declares it runs only there',
     reads: [],
   }),
 } as const

@@ -5,13 +5,13 @@
 
 import type { Instant } from './scalar.ts'
 
-/** What `can-i`, `plan`, the guard or `gate pre-deploy` is asked to allow. */
+/** What `can-i`, `plan`, or the guard is asked to allow. The profile `pre-deploy` asks to `register`, and `maintenance` to `restart`. */
 export interface PlannedStep {
   /** The guard cannot know whether a pod returns, so it asks to `stop` during a rollout too. */
   readonly kind: 'stop' | 'restart' | 'upgrade' | 'remove' | 'register' | 'remove-deployment'
-  /** With IDs such as `N2`. Empty for a deployment. */
+  /** With IDs such as `N2`. Empty for a deployment, and in `check` and `gate`. */
   readonly nodes: readonly { readonly id: string; readonly name: string | null }[]
-  /** The names of the services of the deployment. Empty for nodes, and in `gate`. */
+  /** The names of the services of the deployment. Empty for nodes, and in `check` and `gate`. */
   readonly services: readonly string[]
   /** For `can-i register`, the URL or ARN without secrets. Missing for a manifest alone. */
   readonly address?: string

@@ -13,17 +13,17 @@ export type ReportDraft = Omit<Report, 'verdict' | 'gate'>
 
 /** The evidence that a report does not hold. */
 export interface GateContext extends Pick<GateEvidence, 'nowMs' | 'wanted' | 'wantedGuards'> {
-  /** Default: no check is required by the configuration, and none is about a deployment. */
-  readonly plan?: Pick<Plan, 'required' | 'ofDeployment'> | undefined
+  /** Default: no check is required by the configuration, and none declares `facts.step`. */
+  readonly plan?: Pick<Plan, 'required' | 'ofStep'> | undefined
   /** Default: the deadline if the run is incomplete. */
   readonly abortedBy?: AbortCause | null
 }
 
 /** Decides the verdict, the exit code and the grades. Nothing else sets them: later evidence, such as a signal, is passed to this function again. */
 export const concludeReport = (draft: ReportDraft, policy: GatePolicy, context: GateContext): Report => {
-  const { nowMs, plan: { required = [], ofDeployment = [] } = {} } = context
+  const { nowMs, plan: { required = [], ofStep = [] } = {} } = context
   const { grade, coverage, waivers, checks, findings, errors, requiredWithoutResult: _, ...head } = draft
-  const isOfStep = (id: string): boolean => ofDeployment.some(({ check }) => check.id === id)
+  const isOfStep = (id: string): boolean => ofStep.some(({ check }) => check.id === id)
   const needed = checks.filter(({ id }) => required.includes(id))
   const unreached = needed.filter((check) => isUnreached(check, draft.scope))
   const unknown = needed.filter((check) => check.unknown.length > 0 && check.targets.judged === 0)
@@ -34,8 +34,8 @@ export const concludeReport = (draft: ReportDraft, policy: GatePolicy, context: 
       ...head,
       findings: findings.filter(({ check }) => !isOfStep(check)),
       checks: checks.filter(({ id }) => !isOfStep(id)),
-      deployment:
-        ofDeployment.length === 0
+      step:
+        ofStep.length === 0
           ? undefined
           : {
               findings: findings.filter(({ check }) => isOfStep(check)),

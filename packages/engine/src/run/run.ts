@@ -5,7 +5,7 @@ import { decideRun, type RunProgress } from './decide/decide-run.ts'
 import { type Decide, done } from '../drive/decide.ts'
 import { drive } from '../drive/drive.ts'
 import { repeatAfterStrayError } from '../judge/stray-errors.ts'
-import { askAboutDeployment } from '../report/deployment-checks.ts'
+import { askAboutStep } from '../report/gate-step.ts'
 import { leftOutTexts, type PlannedCheck } from '../select/plan.ts'
 import { describeSearch, dropIdleGuards, listChecksToRun } from './ban-search.ts'
 import { notingPrevious, recordingOf, wholeRun } from './recording.ts'
@@ -47,11 +47,11 @@ const advisesTrim = ({ check }: PlannedCheck): boolean =>
 const decideReport = (input: RunInput): Decide<RunResult, RunProgress> => {
   const { plan, policy, waivers, tool, also = [], settleMs = 0 } = input
   const compared = new Set<string>()
-  const { ofDeployment = [] } = plan
+  const { ofStep = [] } = plan
   const planned = listChecksToRun(input)
   const needs = [
     ...everyRunReads,
-    ...neededFacts([...planned, ...ofDeployment].map(({ check }) => check)),
+    ...neededFacts([...planned, ...ofStep].map(({ check }) => check)),
     // The snapshot destinations decide whether such a step is printed.
     ...(planned.some(advisesTrim) ? [facts.settings] : []),
     ...also,
@@ -101,7 +101,7 @@ const decideReport = (input: RunInput): Decide<RunResult, RunProgress> => {
       ...(unread && { history: unread.history }),
       ...(readError === null && isFirstRecordedRun(input, snapshot) && { firstRecordedRun: true }),
     })
-    const asked = askAboutDeployment(draft, ofDeployment, now.nowMs, snapshot)
+    const asked = askAboutStep(draft, ofStep, { gate: policy.gate, nowMs: now.nowMs }, snapshot)
     return done({
       report: concludeReport(asked, policy, { plan, nowMs: now.nowMs, abortedBy }),
       recording: recordingOf(first, rereads, compared),

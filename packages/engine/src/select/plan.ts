@@ -85,8 +85,8 @@ export interface Plan {
   readonly explaining?: readonly PlannedCheck[]
   /** The checks that can forbid restarts, and are only left out for their cost or because they are not selected. Default: none. */
   readonly unplannedGuards?: readonly PlannedCheck[]
-  /** The checks with `facts.step` that are asked about a deployment at the end of the run. Default: none. */
-  readonly ofDeployment?: readonly PlannedCheck[]
+  /** The checks with `facts.step` that are asked at the end of the run. Default: none. */
+  readonly ofStep?: readonly PlannedCheck[]
   /** The IDs of the planned checks that the configuration requires. They need a result, also if the run does not reach what they read. Default: none. */
   readonly required?: readonly string[]
 }

@@ -26,6 +26,7 @@ import { pluginLines } from './plugins.ts'
 import { printable } from '../printable.ts'
 import { reviewLines } from './review.ts'
 import { waiverNotes } from './waivers.ts'
+import { isStepRule } from '../summary/step-rule.ts'
 
 /** A report for people: whether the cluster works, the grade of each plugin, what to do, and the result. `verbose` adds details. */
 export const pretty: Reporter = (original, options = {}) => {
@@ -103,10 +104,10 @@ const resultLines = (
   ]
 }
 
-/** Neither a waiver nor `--fail-on` overrides a check that refuses the deployment. */
+/** Neither a waiver nor `--fail-on` overrides a check that refuses the deployment or the restart. */
 const wayPastRules = (page: Page, { gate }: Report): Block => {
   const broken = gate.rules.filter(({ held }) => !held).map(({ name }) => name)
-  if (broken.join() !== 'deployment-allowed') return []
-  const refusing = gate.reasons.flatMap(({ rule, checks }) => (rule === 'deployment-allowed' ? checks : []))
-  return stepsBlock(page, [{ text: `To deploy anyway, add \`--skip ${refusing.join()}\`.` }])
+  if (!isStepRule(broken.join())) return []
+  const refusing = gate.reasons.flatMap(({ rule, checks }) => (isStepRule(rule) ? checks : []))
+  return stepsBlock(page, [{ text: `To go ahead anyway, add \`--skip ${refusing.join()}\`.` }])
 }

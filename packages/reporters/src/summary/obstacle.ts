@@ -1,5 +1,6 @@
 import { isCounted } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
+import { isStepRule } from './step-rule.ts'
 import { distinctErrors } from './summary.ts'
 
 /** What keeps the gate from passing, in one line: a finding, the reason why checks could not run, or else the broken rule. */
@@ -7,7 +8,7 @@ export const describeObstacle = (report: Report): string => {
   const [reason] = report.gate.reasons
   if (reason === undefined) return 'unknown reason'
   const counted = report.findings.filter(isCounted)
-  if (reason.rule === 'fail-on' || reason.rule === 'deployment-allowed')
+  if (reason.rule === 'fail-on' || isStepRule(reason.rule))
     return counted.find(({ check }) => reason.checks.includes(check))?.summary ?? reason.text
   if (reason.rule === 'calls-known')
     return counted.find(({ isInconclusive }) => isInconclusive)?.summary ?? reason.text

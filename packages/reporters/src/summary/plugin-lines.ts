@@ -13,6 +13,7 @@ import type { ScreenMark } from '../screen/page.ts'
 import { namesIn } from '../node-names.ts'
 import { firstOf } from '@restate-preflight/core/helpers'
 import { parseSkipCause } from '../skip-causes.ts'
+import { isStepRule } from './step-rule.ts'
 
 /** What every format shows about a plugin. */
 export interface PluginLine extends PluginReport {
@@ -139,8 +140,8 @@ const markPlugin = (plugin: PluginReport, report: Report): PluginLine['mark'] =>
   return isClean ? { glyph: '✓', tone: 'good' } : { glyph: '▲', tone: 'warning' }
 }
 
-/** IDs of the checks that fail the gate or refuse the deployment. */
+/** IDs of the checks that fail the gate, or refuse its deployment or restart. */
 export const stoppingChecks = ({ gate }: Report): readonly string[] =>
   gate.reasons.flatMap(({ rule, checks }) =>
-    ['fail-on', 'restarts-allowed', 'deployment-allowed'].includes(rule) ? checks : [],
+    rule === 'fail-on' || rule === 'restarts-allowed' || isStepRule(rule) ? checks : [],
   )

@@ -6,11 +6,11 @@ import type { PlannedCheck } from '../select/plan.ts'
 import { gateAgain } from './gate-again.ts'
 import type { Report } from './report.ts'
 
-const withDeploymentChecks = (report: Report, ofDeployment: readonly PlannedCheck[], nowMs: number) =>
+const withStepChecks = (report: Report, ofStep: readonly PlannedCheck[], nowMs: number) =>
   gateAgain(
     report,
     { failOn: 'high', failOnUnknown: 'required' },
-    { nowMs, plan: { planned: [], left: [], ofDeployment } },
+    { nowMs, plan: { planned: [], left: [], ofStep } },
   )
 
 it('a run has no grade if a check of the deployment makes it inconclusive', async () => {
@@ -21,7 +21,7 @@ it('a run has no grade if a check of the deployment makes it inconclusive', asyn
     run: ({ unknown }) => unknown('the calendar is missing'),
   })
   const { report } = await run(sourceOf(clusterBuilder()).source, [alive])
-  expect(withDeploymentChecks(report, [{ check, required: true, options: {} }], 0)).toMatchObject({
+  expect(withStepChecks(report, [{ check, required: true, options: {} }], 0)).toMatchObject({
     gate: { exitCode: 3 },
     grade: { letter: null, wouldBe: { letter: 'A' } },
   })
@@ -39,10 +39,6 @@ it('replaces what a saved report says about the checks that are asked again', as
   const plan = (isFrozen: boolean) =>
     ['acme/a', 'acme/b'].map((id) => ({ check: checkWith(id, isFrozen), required: true, options: {} }))
   const { report } = await run(sourceOf(clusterBuilder()).source, [alive])
-  const { checks, findings } = withDeploymentChecks(
-    withDeploymentChecks(report, plan(true), 0),
-    plan(false),
-    0,
-  )
+  const { checks, findings } = withStepChecks(withStepChecks(report, plan(true), 0), plan(false), 0)
   expect([checks.map(({ id }) => id), findings]).toEqual([['acme/a', 'acme/b', 'test/alive'], []])
 })

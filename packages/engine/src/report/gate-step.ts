@@ -7,19 +7,21 @@ import { draftReport } from './build-report.ts'
 import type { ReportDraft } from './conclude.ts'
 import { compareFindings } from './findings.ts'
 import type { JudgedCheck } from '../judge/judged-check.ts'
+import type { GatePolicy } from './verdict.ts'
 
 /**
- * Adds what the checks with `facts.step` have against a deployment at this time. A saved report has no snapshot, so a check that reads another
- * fact is then unknown.
+ * Adds what the checks with `facts.step` have against the deployment or the restart that the gate lets through. A saved report has no
+ * snapshot, so a check that reads another fact is then unknown.
  */
-export const askAboutDeployment = (
+export const askAboutStep = (
   draft: ReportDraft,
   checks: readonly PlannedCheck[],
-  nowMs: number,
+  { gate, nowMs }: { readonly gate: GatePolicy['gate']; readonly nowMs: number },
   snapshot: Snapshot = withoutFacts(draft),
 ): ReportDraft => {
   if (checks.length === 0) return draft
-  const step = { kind: 'register', nodes: [], services: [], version: null, at: instantOf(nowMs) } as const
+  const kind = gate === 'maintenance' ? 'restart' : 'register'
+  const step = { kind, nodes: [], services: [], version: null, at: instantOf(nowMs) } as const
   const asked = draftReport({
     tool: draft.tool,
     run: { ...draft.run, abortedBy: null },
