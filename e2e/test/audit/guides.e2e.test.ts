@@ -90,7 +90,6 @@ it('a gate deploys, refuses without a node, and accepts a waiver', async () => {
   await succeeds(reader, await reader.block('chmod +x'))
   expect(await succeeds(reader, deploy.script.join('\n'))).toContain('Deployed.')
   await reader.see('gate-passes')
-  await reader.copy('restate-preflight.config.yaml')
   expect(await succeeds(reader, await reader.block('--report report.json'))).toContain('Deployed.')
   await succeeds(reader, await reader.block('wait --for serving'))
 

@@ -2,6 +2,7 @@ import { writeFile } from 'node:fs/promises'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { fixture, preflight } from '../../src/preflight.ts'
+import { renewRecording } from '../../src/recordings.ts'
 
 /** A recorded cluster is enough, because the end of the process does not depend on the cluster. */
 const healthy = fileURLToPath(new URL('../../../packages/cli/test/recorded/healthy.json', import.meta.url))
@@ -91,7 +92,7 @@ describe.concurrent('a run', () => {
 describe('the command of a gate', () => {
   it('runs to its end even if another part of the process fails, and decides the exit code', async () => {
     const { exitCode, stdout, stderr } = await preflight(
-      ['gate', '--from', healthy, '--', 'sh', '-c', 'sleep 6; echo deployed; exit 7'],
+      ['gate', '--from', renewRecording('healthy'), '--', 'sh', '-c', 'sleep 6; echo deployed; exit 7'],
       preloaded(`setTimeout(() => { throw new Error('boom') }, 4_000)`),
     )
     expect(stderr).toMatch(/Passed: .* running sh[^]*boom/)

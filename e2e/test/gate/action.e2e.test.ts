@@ -97,7 +97,7 @@ describe('the action', () => {
     expect(logs['check']).toContain('::error')
   })
 
-  it('enforces a freeze with gate, but not with profile', async () => {
+  it('enforces a freeze with gate and with profile', async () => {
     const config = fixture('action-freeze.json')
     await copyFile(join(repository, 'docs/examples/house-rules.ts'), fixture('action-rules.mts'))
     const exitCodeOf = async (inputs: Readonly<Record<string, string>>, messages = {}) => {
@@ -111,7 +111,7 @@ describe('the action', () => {
     }
     expect(await exitCodeOf({ gate: 'pre-deploy' })).toEqual([1, true])
     expect(await exitCodeOf({ gate: 'pre-deploy' }, { reported: 'low' })).toEqual([0, true])
-    expect(await exitCodeOf({ profile: 'pre-deploy' })).toEqual([0, false])
+    expect(await exitCodeOf({ profile: 'pre-deploy' })).toEqual([1, true])
     expect(await exitCodeOf({ gate: '--help' })).toEqual([2, false])
   })
 

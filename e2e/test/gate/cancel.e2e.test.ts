@@ -8,8 +8,7 @@ import { execa } from 'execa'
 import { describe, expect, inject, it } from 'vitest'
 import { eventually } from '../../src/eventually.ts'
 import { binary, fixture } from '../../src/preflight.ts'
-
-const healthy = 'releases/b2f958f7/snapshot-healthy.json.gz'
+import { renewRecording } from '../../src/recordings.ts'
 
 /** Cleans up for two seconds after its first signal. */
 const deployment = `
@@ -22,7 +21,7 @@ const cancel = async (
   [file = '', ...args]: readonly string[],
   findTarget: (pid: number) => number | Promise<number>,
 ): Promise<readonly string[]> => {
-  const gate = ['gate', 'provisioning', '--from', fixture(healthy)]
+  const gate = ['gate', 'provisioning', '--from', renewRecording('healthy')]
   const job = execa(file, [...args, ...gate, '--', 'node', '-e', deployment], {
     cwd: inject('installation'),
     detached: true,
@@ -98,7 +97,7 @@ const signalAt = async (
 }
 
 const gateOfRule = (): readonly string[] => [
-  ...['gate', 'acme', '--from', fixture(healthy)],
+  ...['gate', 'acme', '--from', renewRecording('healthy')],
   ...['--on-fail', 'touch ran-on-fail', '--', 'touch', 'ran-deployment'],
 ]
 
@@ -148,14 +147,14 @@ describe.concurrent('a signal at a fixed point', () => {
     ['check', 'judging'],
     ['status', 'printing'],
   ] as const)('keeps %s from passing as a step of its own, while %s', async ([name, SIGNAL_AT]) => {
-    const args = [name, ...(name === 'status' ? [] : ['acme']), '--from', fixture(healthy)]
+    const args = [name, ...(name === 'status' ? [] : ['acme']), '--from', renewRecording('healthy')]
     const { exitCode, output } = await signalAt({ SIGNAL_AT }, args)
     expect(exitCode).toBe(143)
     expect(output).not.toContain('exit 0')
   })
 
   it('reaches a command that was being started at once, before other processes start', async () => {
-    const gate = ['gate', 'acme', '--from', fixture(healthy), '--', 'sleep', '20']
+    const gate = ['gate', 'acme', '--from', renewRecording('healthy'), '--', 'sleep', '20']
     const { exitCode, output } = await signalAt(
       { SIGNAL_AT: 'spawning sleep', SHOW: '^(spawning|killing)' },
       gate,

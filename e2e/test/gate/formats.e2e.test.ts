@@ -3,7 +3,7 @@ import { createServer, type AddressInfo, type Server } from 'node:net'
 import { execa } from 'execa'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { binary, fixture, preflight, type Report } from '../../src/preflight.ts'
-import { recording } from '../../src/recordings.ts'
+import { recording, renewRecording } from '../../src/recordings.ts'
 
 /** All formats that `check --help` lists. */
 const formats = async (): Promise<readonly string[]> => {
@@ -117,7 +117,7 @@ describe('the exit code', () => {
   // Linux has a file that is always full.
   describe.skipIf(!existsSync('/dev/full'))('if the output device is full', () => {
     const shell = (line: string) =>
-      execa('sh', ['-c', line, binary(), recording('healthy'), recording('node-killed')], {
+      execa('sh', ['-c', line, binary(), renewRecording('healthy'), recording('node-killed')], {
         reject: false,
         timeout: 60_000,
       })

@@ -1,8 +1,9 @@
-import { readFile, writeFile } from 'node:fs/promises'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, inject, it } from 'vitest'
 import { repository } from '../../src/action-runner.ts'
 import { preflight } from '../../src/preflight.ts'
+import { renewRecording } from '../../src/recordings.ts'
 
 /** How a gate treats snapshots and reports that were saved earlier. */
 describe('a gate on a saved snapshot or report', () => {
@@ -13,12 +14,9 @@ describe('a gate on a saved snapshot or report', () => {
   describe('with a waiver that has expired since', () => {
     const waivers = () => ['--waivers', file('ended.yaml')]
     const accepting = ['--fail-on-unknown', 'never']
-    let expires = ''
+    const endedAt = Date.now() - 120_000
+    const expires = new Date(endedAt + 60_000).toISOString()
     beforeAll(async () => {
-      const { endedAt } = JSON.parse(await readFile(recorded('node-killed'), 'utf8')) as {
-        readonly endedAt: string
-      }
-      expires = new Date(Date.parse(endedAt) + 60_000).toISOString()
       await writeFile(
         file('ended.yaml'),
         `waivers:\n  - id: repair\n    check: health/node-alive\n    reason: in repair\n    expires: ${expires}\n`,
@@ -26,7 +24,7 @@ describe('a gate on a saved snapshot or report', () => {
     })
 
     it('judges the snapshot as of its time, but does not run the command', async () => {
-      const judged = ['--from', recorded('node-killed'), ...waivers(), ...accepting]
+      const judged = ['--from', renewRecording('node-killed', endedAt), ...waivers(), ...accepting]
       const check = await preflight(['check', ...judged, '-o', `json=${file('waived.json')}`])
       expect(check.exitCode).toBe(0)
       const { exitCode, stdout, stderr } = await gate(...judged)
@@ -49,10 +47,10 @@ describe('a gate on a saved snapshot or report', () => {
     })
   })
 
-  describe('with a report that lacks checks of the profile', () => {
+  describe('with a report that lacks checks of the profile, or is old', () => {
     const narrow = ['--select', 'health/node-alive']
     const reportOf = async (name: string, ...args: readonly string[]): Promise<string> => {
-      await preflight(['check', '--from', recorded('healthy'), ...args, '-o', `json=${file(name)}`])
+      await preflight(['check', '--from', renewRecording('healthy'), ...args, '-o', `json=${file(name)}`])
       return file(name)
     }
 
@@ -64,6 +62,13 @@ describe('a gate on a saved snapshot or report', () => {
         /Inconclusive: not in the report: \S+\/\S+, \S+\/\S+, \S+\/\S+ and \d+ more (?:· )?exit 3\b/,
       )
       expect((await gate(...narrow, '--report', report)).stdout).toBe('deployed')
+    })
+
+    it('does not run the command for an old report, and says what to do', async () => {
+      await preflight(['check', '--from', recorded('healthy'), '-o', `json=${file('old.json')}`])
+      const { exitCode, stdout, stderr } = await gate('--report', file('old.json'))
+      expect({ exitCode, stdout }).toEqual({ exitCode: 3, stdout: '' })
+      expect(stderr.replaceAll('\n', ' ')).toContain('is older than 1h; check again, or raise policy.maxAge')
     })
 
     it('runs the command for a report of the same profile', async () => {

@@ -66,7 +66,7 @@ describe('the files of 937a8ccf', () => {
     const report = files.json<Report>(name)
     const selected = report.checks.filter(({ id, outcome }) => outcome === 'pass' && !id.startsWith('acme/'))
     const select = ['health/node-alive', ...selected.map(({ id }) => id)].join()
-    const outcome = await preflight(['gate', '--report', files.path(name), '--select', select, '--', 'true'])
+    const outcome = await preflight(['gate', '--report', files.path(name), '--select', select])
     expect(outcome.exitCode, outcome.stderr).toBe(exitCode)
   })
 

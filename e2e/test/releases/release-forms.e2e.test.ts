@@ -31,10 +31,9 @@ describe('what was written for 5edecae', () => {
 
     it('decide a gate', async () => {
       const gate = (name: string, ...args: readonly string[]) =>
-        preflight(['gate', '--report', path(name), ...args, '--', 'echo', 'deployed'])
+        preflight(['gate', '--report', path(name), ...args])
       expect(await gate('healthy.report.json')).toMatchObject({
         exitCode: 0,
-        stdout: 'deployed',
         stderr: expect.stringMatching(/lacks .*partition-makes-progress.* without them/u),
       })
       expect(await gate('healthy.report.json', 'health/partition-makes-progress')).toMatchObject({

@@ -44,6 +44,7 @@ describe.each([
   })
 
   it(exitCode === 0 ? 'deploys' : 'does not deploy', async () => {
+    vi.setSystemTime(afterDays(0))
     expect(await runInProcess('gate pre-deploy -- DEPLOY', files)).toMatchObject({
       exitCode,
       hasDeployed: exitCode === 0,

@@ -19,9 +19,9 @@ export const policyWords = ({ failOn, failOnUnknown, policy, ...profile }: Judgi
   ...(policy.minCoverage === undefined
     ? []
     : [`It is inconclusive if the coverage is below ${Math.round(policy.minCoverage * 1_000) / 10}%.`]),
-  ...(policy.maxAgeMs === undefined
-    ? []
-    : [`It is inconclusive if the snapshot or report is older than ${formatDuration(policy.maxAgeMs)}.`]),
+  policy.maxAgeMs === undefined
+    ? 'No command starts if the snapshot or report is older than 1h.'
+    : `It is inconclusive if the snapshot or report is older than ${formatDuration(policy.maxAgeMs)}.`,
   ...(needsHistory({ policy, ...profile })
     ? ['If it uses a history, it is inconclusive if that cannot be read or written.']
     : []),

@@ -14,6 +14,7 @@ import {
   readJson,
   readReport,
   run,
+  setClockToSnapshots,
   startCluster,
   writeJson,
 } from './workspace.ts'
@@ -150,6 +151,7 @@ const gateTests: FlagTests = {
     expect(await readScreen(`gate ${failing} --explain`)).toMatch(/^✗ +fail-on [^]*^✓ +checks-judged/m)
   },
   '--report': async () => {
+    setClockToSnapshots()
     await run(`check ${failing} -o json=report.json`)
     expect(
       await exitCodes(

@@ -11,6 +11,7 @@ import {
   listen,
   readReport,
   run,
+  setClockToSnapshots,
   startCluster,
   writeJson,
 } from './workspace.ts'
@@ -21,6 +22,8 @@ const passing = 'health/node-alive --from healthy.json'
 const failing = 'health/node-alive --from node-killed.json'
 
 describe('the command', () => {
+  beforeEach(setClockToSnapshots)
+
   it.for([
     [passing, 0, ['command']],
     [`${passing} -o json=report.json`, 0, ['command']],
@@ -68,6 +71,7 @@ it.for([
 })
 
 it('does not pass a saved report once its waiver has expired', async () => {
+  setClockToSnapshots()
   writeJson('own.json', {
     version: 1,
     waivers: [
@@ -75,14 +79,14 @@ it('does not pass a saved report once its waiver has expired', async () => {
         id: 'disk',
         check: 'health/node-alive',
         reason: 'a new disk',
-        expires: new Date(Date.now() + 3_600_000),
+        expires: new Date(Date.now() + 600_000),
       },
     ],
   })
   await run(`check ${failing} --waivers own.json -o json=report.json`)
   const args = 'health/node-alive --report report.json'
   expect(await deploy(args)).toMatchObject({ exitCode: 0, ran: ['command'] })
-  vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 2 * 3_600_000)
+  vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 2 * 600_000)
   expect(await deploy(args)).toMatchObject({ ran: ['on-fail'] })
 })
 
@@ -178,6 +182,9 @@ describe('a saved report', () => {
     expect(await exitCodes('gate pre-deploy --report report.json', '', '--config frozen.json')).toEqual([
       0, 1,
     ])
+    expect(await exitCodes(`check pre-deploy --admin-url ${adminUrl}`, '', '--config frozen.json')).toEqual([
+      0, 1,
+    ])
   })
 
   it('must include the selected checks', async () => {
@@ -186,6 +193,22 @@ describe('a saved report', () => {
       await exitCodes('gate --report report.json', 'health/node-alive', 'health/metadata-quorum'),
     ).toEqual([0, 3])
   })
+
+  it.for([
+    [50, '--report report.json', 0],
+    [70, '--report report.json', 3],
+    [70, '--from healthy.json', 3],
+  ] as const)(
+    'starts a command %i minutes later with %s only if it is recent',
+    async ([minutes, file, exitCode]) => {
+      const report = await readReport(`check ${passing}`)
+      writeJson('report.json', report)
+      vi.spyOn(Date, 'now').mockReturnValue(Date.parse(report.run.endedAt) + minutes * 60_000)
+      const ran = exitCode === 0 ? ['command'] : ['on-fail']
+      expect(await deploy(`health/node-alive ${file}`)).toMatchObject({ exitCode, ran })
+      expect(await exitCodes(`gate health/node-alive ${file}`, '')).toEqual([0])
+    },
+  )
 
   it.for([
     [-1, 0, /^report\.json .* old/],

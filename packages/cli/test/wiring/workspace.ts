@@ -50,6 +50,12 @@ export const enterWorkspace = async (): Promise<() => Promise<void>> => {
   }
 }
 
+/** `gate` starts no command after an old snapshot. */
+export const setClockToSnapshots = (): void => {
+  const { endedAt } = readJson('node-killed.json') as { endedAt: string }
+  vi.spyOn(Date, 'now').mockReturnValue(Date.parse(endedAt))
+}
+
 /** Double quotes keep words together. `onStderr` is called for each write. */
 export const run = async (line: string, onStderr?: () => void): Promise<Outcome> => {
   const words = Array.from(line.matchAll(/"([^"]*)"|\S+/g), ([word, quoted]) => quoted ?? word)

@@ -207,7 +207,7 @@ export interface ProfileConfig {
   readonly settle?: Duration | 0
   /** Timeout for the whole run. */
   readonly timeout?: Duration
-  /** Additional rules of the gate. */
+  /** Additional rules of the gate. They replace an inherited policy. */
   readonly policy?: PolicyConfig
 }
 
@@ -219,7 +219,7 @@ export interface PolicyConfig {
   readonly requiredChecks?: readonly string[]
   /** Minimum share of the applicable checks that could run, from 0 to 1. */
   readonly minCoverage?: number
-  /** Maximum age of a saved snapshot or report. */
+  /** Maximum age of a saved snapshot or report. Default: one hour if `gate` has a command to run, and otherwise none. */
   readonly maxAge?: Duration
   /** Whether a run of `serve` or with `--record` is inconclusive if it cannot read the history, or cannot be recorded. In `maintenance`, it also applies to the comparison before a restart, and `true` also demands a run of the cluster. Default: set in `audit`, `maintenance` and the profiles that extend them. */
   readonly requireHistory?: boolean

@@ -1,7 +1,7 @@
 import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
 import { PreflightError } from '@restate-preflight/core'
-import { shellWord } from '@restate-preflight/core/host'
+import { hourMs, shellWord } from '@restate-preflight/core/host'
 import { formatNames } from '@restate-preflight/reporters/formats'
 import { prepareForGate } from '../../plugins/prepare.ts'
 import { splitAtDashes } from '../../flags/dashes.ts'
@@ -101,12 +101,14 @@ export default class Gate extends PreflightCommand {
     const prepared = await prepareForGate(loaded, settings).catch((error: unknown) => {
       throw hasDashes ? error : withDashesHint(error, argv)
     })
+    const startsFromFile = command.length > 0 && (flags.report ?? flags.from) !== undefined
+    const rules = startsFromFile ? { maxAgeMs: hourMs, ...settings.policy } : settings.policy
     const request = {
       loaded,
       flags,
       prepared,
       tool: this.tool,
-      policy: { ...settings, waiversInForce: true },
+      policy: { ...settings, policy: rules, waiversInForce: true },
     }
     const report =
       flags.report === undefined
