@@ -35,6 +35,9 @@ describe('maskText', () => {
     [`https://a/${'X'.repeat(24)}`, 'https://a/***#'],
     ['https://a/ping/00000000-aaaa-4bbb-8ccc-000000000000', 'https://a/ping/***#'],
     [`https://a/${'0a'.repeat(16)}/`, 'https://a/***#/'],
+    [`https://hooks.example/a/${'0a'.repeat(20)}`, 'https://hooks.example/a/***#'],
+    [`POST /api/webhooks/7/${'0a'.repeat(20)}/run failed`, 'POST /api/webhooks/7/***#/run failed'],
+    [`a.example/api_key/${'0a'.repeat(20)}`, 'a.example/api_key/***#'],
     ['https://a/sk_live_invented/x', 'https://a/***#/x'],
   ])('hides the secret in %j', (text, expected) => {
     expect(withoutTags(maskText(text))).toBe(expected)
@@ -56,6 +59,7 @@ describe('maskText', () => {
     'verify (/app/src/token.ts:12:3)',
     'http://cart/v1.12.3-rc.1/ http://cart/2026-01-05T12-00-00Z/ http://cart/20260105T120000Z/',
     `http://cart/3fa9c2d/ http://cart/cart-service-3fa9c2d41b07/ http://cart/${'3fa9c2d41b'.repeat(4)}/`,
+    `http://token-service:9080/${'3fa9c2d41b'.repeat(4)}/keys/`,
     'http://cart/invoke/ShoppingCartService/addItemToBasketV2',
     'GET /deployments/dp_14LsPzGz9HBxXIeBoH5wYUh',
     'https://tunnel.eu.restate.cloud:9080/201k0a1b2c3d4e5f6g7h8j9k0m/shop/http/k8s-7d9f8b6c5d.e2e.svc/9080/',

@@ -17,7 +17,7 @@ export const maskText = (text: string): string => {
   const withoutUrlSecrets = text
     .replaceAll(pemBlock, mask)
     .replaceAll(url, maskLoginAndEnd)
-    .replaceAll(path, (_, start: string, segments: string = '') => start + maskPath(segments))
+    .replaceAll(path, (_, start: string, segments: string = '') => start + maskPath(start, segments))
     .replaceAll(queryParameter, `$1${mask}`)
   return maskWords(withoutUrlSecrets)
 }
@@ -86,7 +86,14 @@ const maskLoginAndEnd = (rest: string): string => {
     .replace(/#(?!META\d+$|RT\d+$|\/).+/, `#${mask}`)
 }
 
-const maskPath = (segments: string): string =>
-  segments.replaceAll(/[^/]+/g, (segment) =>
-    isRandom(segment) || maskWords(segment) !== segment ? maskSegment(segment) : segment,
-  )
+const maskPath = (start: string, segments: string): string => {
+  const namedAt = (start + segments).search(placeOfToken)
+  return segments.replaceAll(/[^/]+/g, (segment, offset: number) => {
+    const isToken = namedAt >= 0 && namedAt < start.length + offset && looksLikeCommit.test(segment)
+    return isToken || isRandom(segment) || maskWords(segment) !== segment ? maskSegment(segment) : segment
+  })
+}
+
+/** Many tokens have 40 hex digits too. Only the host or an earlier segment tells them apart. */
+const looksLikeCommit = /^[\da-f]{40}$/
+const placeOfToken = /(?:^|\/)(?:(?:web)?hooks?[./]|(?:(?:access|api|auth)[_-]?)?(?:key|secret|token)s?\/)/i
