@@ -30,6 +30,21 @@ it('config print shows each setting with its origin, and no path of a webhook', 
   )
 })
 
+it('config print masks the options of checks and collectors as text from a cluster', () => {
+  const options = {
+    notify: 'https://hooks.example/T0/inv3nt3dT0k3nF0rT3sts0nly',
+    login: ['sk_live_invented0000'],
+    zone: 'a',
+  }
+  const own = {
+    ...loaded,
+    config: { checks: { 'acme/a': { options } }, collectors: { 'acme.b': { options } } },
+  }
+  const text = inColumns(printedSettings(resolveSettings({ flags: {}, env: {}, config: own }), own))
+  expect(text.match(/"zone":"a"/g)).toHaveLength(2)
+  expect(text).not.toMatch(/inv3nt3d|invented/)
+})
+
 it('config print shows only keys and values that a configuration accepts', () => {
   const written: Record<string, unknown> = {}
   for (const [name, value] of rows.filter(([, shown]) => shown !== 'not set')) {

@@ -8,7 +8,7 @@ import {
   type Settings,
 } from '@restate-preflight/config'
 import type { Config } from '@restate-preflight/core'
-import { type ServeConfig, withoutCredentials } from '@restate-preflight/core/host'
+import { maskTexts, type ServeConfig, withoutCredentials } from '@restate-preflight/core/host'
 
 /** The name, the value and the origin of a setting. */
 export type PrintedSetting = readonly [name: string, value: string, origin: string]
@@ -119,6 +119,7 @@ const secretName = /authorization|cookie|credential|passw|secret|token|(?:api|ro
 export const withoutSecrets = (name: string, value: unknown): unknown => {
   if (name === 'headers' && typeof value === 'object' && value !== null)
     return Object.fromEntries(Object.keys(value).map((header) => [header, '***']))
+  if (name === 'options') return maskTexts(value)
   if (typeof value !== 'string') return value
   if (secretName.test(name)) return '***'
   return value.includes('://') || name === 'adminUrl' || name === 'proxy' ? withoutCredentials(value) : value
