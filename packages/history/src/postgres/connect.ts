@@ -3,6 +3,7 @@ import { homedir, userInfo } from 'node:os'
 import { join } from 'node:path'
 import { messageOf } from '@restate-preflight/core/host'
 import pg from 'pg'
+import { connectAsRequired } from './login-methods.ts'
 import { passwordIn } from './password-file.ts'
 import { encryptionsFor } from './tls.ts'
 import type { PostgresParameters } from './url.ts'
@@ -80,24 +81,13 @@ const logIn = async (
   common: pg.ClientConfig,
 ): Promise<pg.Client> => {
   const reasons = new Set<string>()
-  const needsBinding = parameters['channel_binding'] === 'require'
   const encryptions = encryptionsFor(server.host, parameters)
   for (const ssl of encryptions) {
     const client = new pg.Client({ ...common, ...loginOf(server, parameters), ssl })
     // Without a listener, a lost connection would end the process. The next query reports it.
     client.on('error', () => undefined)
-    const offered: string[] = []
-    // `pg` uses channel binding if it can, but does not insist on it.
-    client.connection.once(
-      'authenticationSASL',
-      ({ mechanisms }: { readonly mechanisms: readonly string[] }) => {
-        offered.push(...mechanisms)
-      },
-    )
     try {
-      await client.connect()
-      if (needsBinding && (ssl === false || !offered.includes('SCRAM-SHA-256-PLUS')))
-        throw new Error('the server did not use channel binding')
+      await connectAsRequired(client, parameters)
       return client
     } catch (error) {
       client.connection.stream.destroy()

@@ -1,4 +1,6 @@
+import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { getCACertificates, setDefaultCACertificates } from 'node:tls'
@@ -69,6 +71,41 @@ export const describeUrls = (server: () => Postgres) =>
       ['odd@SERVER/DB?passfile=FOLDER/pass', 'plain'],
       ['odd@SERVER/DB', 'refused'],
     ])('without TLS: %s is %s', (url, outcome, variables = {}) => compare(url, outcome, variables))
+
+    // psql has this parameter since version 16. The server asks for SCRAM.
+    it.each<[string, Outcome]>([
+      ['scram-sha-256', 'plain'],
+      ['md5,scram-sha-256', 'plain'],
+      ['!password,!none', 'plain'],
+      ['password', 'refused'],
+      ['none', 'refused'],
+      ['!scram-sha-256', 'refused'],
+    ])('require_auth=%s is %s', async (methods, outcome) => {
+      expect(await withPool(completed(`postgres://LOGIN@SERVER/DB?require_auth=${methods}`))).toBe(outcome)
+    })
+
+    it.each<[string, boolean]>([
+      ['', true],
+      ['require_auth=scram-sha-256', false],
+      ['channel_binding=require', false],
+    ])('with "%s", a server that asks for the password in clear text gets it: %s', async (query, isSent) => {
+      const received = Promise.withResolvers<string>()
+      await using asking = createServer((socket) => {
+        const askForPassword = Buffer.from([0x52, 0, 0, 0, 8, 0, 0, 0, 3])
+        socket.once('data', () => {
+          socket.write(askForPassword)
+          socket.once('data', (answer) => received.resolve(answer.toString()))
+          socket.once('data', () => socket.destroy())
+        })
+        socket.on('error', () => undefined).on('close', () => received.resolve(''))
+      })
+      await once(asking.listen(0, '127.0.0.1'), 'listening')
+      const { port } = asking.address() as AddressInfo
+      expect(await withPool(`postgres://ann:hunter2@127.0.0.1:${port}/db?sslmode=disable&${query}`)).toBe(
+        'refused',
+      )
+      expect((await received.promise).includes('hunter2')).toBe(isSent)
+    })
 
     describe('with TLS:', () => {
       beforeAll(async () => {
