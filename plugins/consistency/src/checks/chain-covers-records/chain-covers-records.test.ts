@@ -44,7 +44,15 @@ checkTester(chainCoversRecords, {
       snapshot: withRecords(endingAt(9), { isSealed: true }),
     },
     { name: 'a replica that was read after the tails', snapshot: applied(20, withRecords(endingAt(11), {})) },
-    { name: 'a trimmed segment', snapshot: withRecords(withChain(5, segment(1, 11)), {}) },
+    { name: 'a trimmed segment', snapshot: withRecords(withChain(5, segment(1, 11)), { isSealed: true }) },
+    {
+      name: 'a trimmed segment whose seal one log server has missed',
+      snapshot: withRecords(withChain(5, segment(1, 11)), {}, [3]),
+    },
+    {
+      name: 'an empty segment that Restate has replaced',
+      snapshot: withRecords(withChain(5, segment(1, 1)), { tail: 1, globalTail: 1 }),
+    },
     {
       name: 'a log that is trimmed up to its seal marker',
       snapshot: withRecords(applied(10, withChain(5, sealMarker(0, 11))), {}),
@@ -59,6 +67,11 @@ checkTester(chainCoversRecords, {
       name: 'records in a segment after the last one',
       snapshot: withRecords(open(), { segment: 2 }),
       findings: [{ message: 'segment-missing', targets, data: { segment: 2, last: 0 } }],
+    },
+    {
+      name: 'records in an open segment that a later one has replaced',
+      snapshot: withRecords(withChain(5, segment(1, 1)), {}),
+      findings: [{ message: 'segment-missing', targets, data: { segment: 0, last: 1 } }],
     },
     {
       name: 'a forced seal that drops one record',

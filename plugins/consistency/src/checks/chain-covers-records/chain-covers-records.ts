@@ -6,9 +6,10 @@ import {
   preflight,
   restatectl,
   type Target,
+  writeQuorum,
 } from '@restate-preflight/core'
 import { versionsWith } from '@restate-preflight/core/helpers'
-import type { LogletCopy, Segment } from '@restate-preflight/core/model'
+import type { LogletCopy, NodesConfiguration, Segment } from '@restate-preflight/core/model'
 import { storeIsBehind, wasEdited } from '../../causes.ts'
 import { correctByHand, keepRunning } from '../../repairs.ts'
 
@@ -33,6 +34,7 @@ export const chainCoversRecords = defineCheck({
     earlier: facts.earlierSnapshot,
     views: facts.clusterState,
     table: facts.partitionTable,
+    register: facts.nodesConfiguration,
   },
   applies: { restate: versionsWith('loglet-table') },
   absence: { spared: ['earlier', 'views', 'tails'] },
@@ -47,7 +49,7 @@ export const chainCoversRecords = defineCheck({
       fix: [
         keepRunning,
         {
-          text: 'An older bifrost_config was probably written back. If you record your runs, the history may have the lost segments:',
+          text: 'bifrost_config was edited, or an older copy was written back. If you record your runs, the history may have the lost segments:',
           command: preflight('check', 'audit', '--record'),
         },
         correctByHand('consistency/chain-covers-records'),
@@ -91,9 +93,12 @@ export const chainCoversRecords = defineCheck({
         { kind: 'metadata-key', id: key },
       ]
       const last = chain.at(-1)?.index
-      const unlisted = copies.filter(
-        ({ segment, tail }) => tail > firstOffset && chain.every(({ index }) => index < segment),
-      )
+      const unlisted = [
+        ...copies.filter(
+          ({ segment, tail }) => tail > firstOffset && chain.every(({ index }) => index < segment),
+        ),
+        ...findDroppedCopies(chain, copies, facts.register),
+      ]
       if (unlisted.length > 0) {
         const segment = Math.max(...unlisted.map((copy) => copy.segment))
         report('segment-missing', { log, segment, last: last ?? 'none' }, { targets, follows })
@@ -110,6 +115,32 @@ export const chainCoversRecords = defineCheck({
 
 /** The offset of the first record in a loglet. */
 const firstOffset = 1
+
+/**
+ * The copies of segments that have left the chain while they could still take records. Restate seals a segment before it replaces or trims it,
+ * on so many log servers that the others are no write quorum.
+ */
+const findDroppedCopies = (
+  chain: readonly Segment[],
+  copies: readonly LogletCopy[],
+  nodesConfiguration: NodesConfiguration,
+): readonly LogletCopy[] => {
+  const loglet = chain.at(-1)?.loglet
+  if (loglet?.kind !== 'replicated') return []
+  const open = copies.filter(
+    ({ segment, isSealed }) => !isSealed && chain.every(({ index }) => index !== segment),
+  )
+  return [...Map.groupBy(open, ({ segment }) => segment).values()].flatMap((own) => {
+    const nodeset = own.map(({ node }) => node)
+    const quorum = writeQuorum({
+      nodesConfiguration,
+      nodeset,
+      replication: loglet.replication,
+      ready: new Set(nodeset),
+    })
+    return quorum.reached ? own.filter(({ globalTail }) => globalTail > firstOffset) : []
+  })
+}
 
 /**
  * The segment that ends before its records do. After a crash, a sealed loglet can have records after its end that no writer was told about.
