@@ -67,6 +67,10 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
     findings: ['provisioning/nodes-find-their-cluster own-address'],
   },
   {
+    reason: 'The advice is followed on real servers in `proof metadata`, which records no times',
+    findings: ['provisioning/log-provider-replicated in-memory'],
+  },
+  {
     reason: 'The tests have no Restate 1.5',
     findings: ['consistency/versions-agree too-old'],
   },

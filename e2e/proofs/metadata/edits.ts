@@ -121,6 +121,19 @@ const sealBelowTail: Make = async (stage) => {
   await stage.restatectl('logs', 'forced-seal', '0', String(baseLsn + 2))
 }
 
+/** Restate replaces a segment in this way only if it is empty. */
+const replaceLastSegment: Make = async (stage) => {
+  const { logs } = JSON.parse(await stage.get('bifrost_config')) as {
+    logs: [number, { chain: [number, { index: number; params: string }][] }][]
+  }
+  const chain = logs[0]?.[1].chain ?? []
+  const [, last = { index: 0, params: '' }] = chain.at(-1) ?? []
+  const params = last.params.replace(/(?<="loglet_id":)\d+/, (id) => String(BigInt(id) + 1n))
+  const value = { ...last, index: last.index + 1, params }
+  const path = `/logs/0/1/chain/${chain.length - 1}/1`
+  await stage.cluster.patchMetadata('bifrost_config', JSON.stringify([{ op: 'replace', path, value }]))
+}
+
 const deployThrice: Edit['prepare'] = async (stage, backup) => {
   for (let count = 0; count < 3; count++) await stage.deploy()
   return backup
@@ -150,6 +163,12 @@ export const edits: Readonly<Record<string, Edit>> = {
     hasNoHistory: true,
   },
   'forced-seal': { make: sealBelowTail, cause: lostSegment },
+  'replaced-segment': { make: replaceLastSegment, cause: lostSegment },
+  'logs-in-memory': {
+    make: set('bifrost_config', '/config/default_provider', 'in-memory'),
+    cause: /only in memory/,
+    isRepairable,
+  },
   'removed-log': { make: unset('bifrost_config', '/logs/0'), cause: /bifrost_config.*log \d/ },
   'moved-segment': {
     make: ({ cluster }) =>

@@ -106,6 +106,9 @@ export const reasons: Readonly<Record<string, Reason>> = {
   ),
   'consistency/cache-matches-store value-refused': seen(() => cachedTable(cluster(), 4)),
   'consistency/cache-not-ahead cache-ahead': seen(() => cachedTable(cluster(), 9)),
+  'provisioning/log-provider-replicated in-memory': seen(() =>
+    cluster().change(facts.logs, (logs) => ({ ...logs, defaultProvider: { kind: 'in-memory' as const } })),
+  ),
   'consistency/chain-covers-records segment-missing': seen(() => {
     const copy = { logId: 0, segment: 9, tail: 11, globalTail: 11, isSealed: false, silentSeconds: 0 }
     return cluster().set(facts.logletTails, {

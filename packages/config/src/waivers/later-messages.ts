@@ -15,6 +15,7 @@ const splits: Readonly<Record<string, readonly string[]>> = {
   'consistency/partition-has-log:log-missing': ['log-changed', 'log-lost'],
   'consistency/partition-has-epoch:epoch-missing': ['epoch-lost'],
   'health/calls-answered:ingress-silent': ['port-silent'],
+  'provisioning/log-provider-replicated:not-replicated': ['in-memory'],
   'services/calls-succeed:new-error': ['returned-error', 'loop-stopped'],
   'services/calls-succeed:returned-error': ['loop-stopped'],
   'services/calls-succeed:many-end-in-error': ['few-errors'],

@@ -49,13 +49,13 @@ checkTester(logProviderReplicated, {
       snapshot: withProvider({ kind: 'local' }),
       findings: [{ message: 'not-replicated', targets: ['cluster'], data: { nodes: 3, provider: 'local' } }],
     },
-    {
-      name: 'the in-memory provider on two nodes',
-      snapshot: withProvider({ kind: 'in-memory' }, 2),
+    ...[1, 3].map((nodes) => ({
+      name: `the in-memory provider on ${nodes} of ${nodes} nodes`,
+      snapshot: withProvider({ kind: 'in-memory' }, nodes),
       findings: [
-        { message: 'not-replicated', targets: ['cluster'], data: { nodes: 2, provider: 'in-memory' } },
+        { message: 'in-memory' as const, targets: ['cluster'], data: { copies: Math.min(nodes, 2) } },
       ],
-    },
+    })),
     {
       name: 'a single log server, without advising to stop all writes',
       snapshot: withProvider({ kind: 'local' }).change(facts.nodesConfiguration, (configuration) => ({

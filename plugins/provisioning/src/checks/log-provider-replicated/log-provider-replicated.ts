@@ -39,6 +39,26 @@ export const logProviderReplicated = defineCheck({
         },
       ],
     },
+    'in-memory': {
+      keepNodesRunning: true,
+      summary: 'New logs would be kept only in memory',
+      details: 'The default log provider is in-memory, which the released builds of Restate lack.',
+      impact: 'A restart gives the logs new segments, and all calls then hang.',
+      fix: [
+        { text: 'Do not restart any node.', dangerous: true },
+        {
+          text: 'Use the replicated provider for new segments:',
+          command: restatectl(
+            'config',
+            'set',
+            '--log-provider',
+            'replicated',
+            '--log-replication',
+            '{copies}',
+          ),
+        },
+      ],
+    },
     'not-replicated': {
       summary: 'New logs are stored on only one of the {nodes} nodes',
       details: 'The default log provider is {provider}.',
@@ -64,6 +84,8 @@ export const logProviderReplicated = defineCheck({
   run({ facts, read, report, unknown, notApplicable }) {
     const nodes = facts.register.nodes.length
     const provider = facts.logs.defaultProvider
+    const isPossible = canStoreLogs(facts.register, { node: 2 })
+    if (provider.kind === 'in-memory') return report('in-memory', { copies: isPossible ? 2 : 1 })
     if (nodes < 2) return notApplicable('the cluster has only one node')
     if (facts.logs.logs.some(startsOnOneNode)) {
       const table = read('table', clusterSubject)
@@ -73,7 +95,6 @@ export const logProviderReplicated = defineCheck({
     }
     if (provider.kind === 'replicated') return
     if (provider.kind === 'unknown') return unknown(`unknown log provider "${provider.name}"`)
-    const isPossible = canStoreLogs(facts.register, { node: 2 })
     report('not-replicated', { nodes, provider: provider.kind }, isPossible ? {} : { fix: addServers })
   },
 })
