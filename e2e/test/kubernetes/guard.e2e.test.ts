@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { connect } from 'node:tls'
 import { createAuthority, findFreePorts } from '@restate-preflight/local-cluster'
+import { startRelay } from '@restate-preflight/local-cluster/harness'
 import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simulation'
 import { afterAll, beforeEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import { repository } from '../../src/action-runner.ts'
@@ -290,8 +291,22 @@ describe.skipIf(noKubernetes !== undefined)('two guards behind the API server of
     await restate.run([{ do: 'resume', node: 'restate-2' }, { do: 'settle' }])
   })
 
+  it('keep a needed pod that only hangs for them', async () => {
+    await fail('restate-2')
+    await using proxy = await startRelay(restate.node('restate-1').address)
+    proxy.hang()
+    const config = join(folder, 'proxy.json')
+    const addressMap = { [restate.node('restate-1').address]: proxy.url }
+    await writeFile(config, JSON.stringify({ clusters: { shop: { namespace, addressMap } } }))
+    await restart(0, '--config', config)
+    await expect(dryRun(1)).rejects.toThrow('No: the metadata store would lose its quorum')
+    await restart(0)
+    await recover('restate-2')
+  })
+
   it('let a pod go that has ended, is lost, hangs or is cleaned up, while the cluster is down', async () => {
     await Promise.all([restate.hang('restate-1'), restate.hang('restate-2')])
+    await restate.run([{ do: 'settle' }])
     for (const answer of await Promise.all([dryRun(1), dryRun(2)]))
       expect(answer).toMatch(/Yes: the node at http:\S+ hangs: /)
     const conditions = (...pairs: readonly (readonly [string, string, string?])[]) => ({

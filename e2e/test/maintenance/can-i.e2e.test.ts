@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { mkdtemp } from 'node:fs/promises'
+import { mkdtemp, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { serveRestarts, startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import {
@@ -8,6 +8,7 @@ import {
   type ObjectStore,
   snapshotSettings,
   startObjectStore,
+  startRelay,
 } from '@restate-preflight/local-cluster/harness'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { followAdvice } from '../../src/advice.ts'
@@ -67,6 +68,26 @@ describe('stopping nodes of a cluster of three', () => {
     await counter.callAll(cluster.node('n2'), 60_000)
     await expect(ask(cluster, 'stop', 'n2')).resolves.toMatchObject({ answer: 'no', exitCode: 5 })
     await expect(ask(cluster, 'restart', 'n1', '--wait', '2m')).resolves.toMatchObject({ answer: 'yes' })
+  })
+
+  it('does not take that node for down if only its tunnel stalls', async () => {
+    const { address } = cluster.node('n2')
+    await using tunnel = await startRelay(address)
+    tunnel.hang()
+    const config = fixture('stalled-tunnel.json')
+    const shop = { addresses: [cluster.node('n3').address], addressMap: { [address]: tunnel.url } }
+    await writeFile(config, JSON.stringify({ clusters: { shop } }))
+    const { exitCode, stdout } = await preflight([
+      'can-i',
+      'stop',
+      'n2',
+      '--config',
+      config,
+      '--rpc-timeout',
+      '3s',
+    ])
+    expect(exitCode, stdout).toBe(5)
+    expect(stdout).toContain('would lose its quorum')
   })
 
   it('is right: without two nodes, the metadata store does not answer', async () => {

@@ -3,6 +3,7 @@ import {
   addressOf,
   clusterBuilder,
   type ClusterBuilder,
+  seeingDead,
   unprovisionedBuilder,
 } from '@restate-preflight/testkit'
 import type { Change } from '../src/guard/change.ts'
@@ -83,6 +84,11 @@ export const verdictIn = ({
 }
 
 export const degraded = cluster().down('N3')
+/** The guard gets no answer from restate-0, and the other nodes count it as alive. */
+export const stalled = (builder: ClusterBuilder) =>
+  builder.lose(facts.ident, 'N1', 'RP3001').lose(facts.clusterState, 'N1', 'RP3001')
+export const hung = (builder: ClusterBuilder) =>
+  stalled(builder).change(facts.clusterState, seeingDead(1), 'N2')
 export const alone = { restate: cluster(1), pods: [pod(0)], statefulSet: statefulSet(1) }
 export const nothingAnswers = [1, 2, 3].reduce(
   (builder, id) => builder.down(addressOf(id)),

@@ -16,6 +16,7 @@ const member = (name: string, details: Partial<Membership['nodes'][number]> = {}
   isRegistered: true,
   state: 'serving' as const,
   version: null,
+  isSeenAlive: true,
   ...details,
 })
 

@@ -11,6 +11,7 @@ import {
   evict,
   forbidden,
   hangs,
+  hung,
   nothingAnswers,
   official,
   remove,
@@ -63,7 +64,7 @@ const withOldCall = (scene: Scene): Scene => ({
     unmigrated: { total: 1, largest: 1 },
   }),
 })
-const brokenProxy = { replies: [hangs], otherReplies: { 1: hangs, 2: hangs } }
+const brokenProxy = { replies: [hangs], otherReplies: { 1: hangs, 2: hangs }, restate: nothingAnswers }
 const table: readonly (readonly [title: string, Scene, verdict: string])[] = [
   ['an eviction in a healthy cluster', {}, 'safe by can-i'],
   ['a deletion in a healthy cluster', { change: remove() }, 'safe by can-i'],
@@ -128,10 +129,14 @@ const table: readonly (readonly [title: string, Scene, verdict: string])[] = [
     { change: evict(podWithStatus(lost)), restate: degraded },
     'anyway by machine-lost',
   ],
-  ['its node hangs', { replies: [hangs], restate: degraded }, 'anyway by not-working'],
+  ['its node hangs', { replies: [hangs], restate: hung(cluster().down('N3')) }, 'anyway by not-working'],
   [
     'its node hangs, a second one is still asked, and the third answers',
-    { replies: [hangs], otherReplies: { 1: new Promise(() => undefined) } },
+    {
+      replies: [hangs],
+      otherReplies: { 1: new Promise(() => undefined) },
+      restate: hung(cluster()),
+    },
     'anyway by not-working',
   ],
   ['all nodes seem to hang, as behind a broken proxy', brokenProxy, 'denied by nodes-unread'],

@@ -3,11 +3,13 @@ import { describe, expect, it } from 'vitest'
 import { entry, lost, pod, podWithStatus, working } from '../../test/guard-objects.ts'
 import {
   alone,
+  cluster,
   evict,
   hangs,
   nothingAnswers,
   remove,
   type Scene,
+  stalled,
   verdictIn,
 } from '../../test/guard-scenes.ts'
 import { fabricAddressOf } from './pod-nodes.ts'
@@ -107,6 +109,18 @@ describe('the only pod of a cluster that cannot be read', () => {
       code: 'RP1272',
     })
   })
+})
+
+it.each<[string, Scene, string]>([
+  ['is needed', { restate: stalled(cluster().down('N3')) }, 'denied'],
+  [
+    'is needed, and its pod is not ready',
+    { change: notReady, restate: stalled(cluster().down('N3')) },
+    'denied',
+  ],
+  ['is not needed', { restate: stalled(cluster()) }, 'safe'],
+])('can-i decides about a node that only hangs for the guard, and %s', async (_, scene, outcome) => {
+  await expect(verdictIn({ ...scene, replies: [hangs] })).resolves.toMatchObject({ outcome, rule: 'can-i' })
 })
 
 it.each(['http://restate-0:port', 'restate 0', ''])(

@@ -1,13 +1,14 @@
 /**
- * The guard only delays the voluntary stop of a node that works. These functions find out whether a stop is one, without a read of the cluster.
+ * The guard only delays the voluntary stop of a node that works. These functions find out whether a stop is one, without waiting for the cluster.
  * @packageDocumentation
  */
 
 import { isSilence } from '@restate-preflight/core'
 import { errorKind } from '@restate-preflight/core/host'
+import { type Membership, readMembership } from '@restate-preflight/maintenance'
 import type { RestatePod } from '../restate-pods.ts'
 import type { Guard, NodeReply } from './guard.ts'
-import { fabricAddressesOf, fabricAddressOf } from './pod-nodes.ts'
+import { fabricAddressesOf, fabricAddressOf, nodeOf } from './pod-nodes.ts'
 import { causeAt } from './silent-nodes.ts'
 
 /** Why Kubernetes itself removes the pod; null if it does not. The guard may have lost its permissions by then, so this needs no read. */
@@ -48,22 +49,44 @@ export interface NodeFault {
 
 /**
  * Null if the node may work. One timeout can be a pause of the guard itself, so it asks twice. A proxy next to the guard can accept
- * connections that it cannot forward, so the kubelet must agree, or another node must answer.
+ * connections that it cannot forward, so the kubelet must agree, or another node must answer. The other nodes must not count it as alive.
  */
 export const findFault = async (
-  { askNode }: Pick<Guard, 'askNode'>,
+  guard: Pick<Guard, 'askNode' | 'openCluster' | 'clock'>,
   pod: RestatePod,
   readPods: () => Promise<readonly RestatePod[]>,
   signal: AbortSignal,
 ): Promise<NodeFault | null> => {
   const address = fabricAddressOf(pod)
   if (address === null) return null
-  const ask = async () => faultIn(await askNode(address, signal), pod, address)
+  const ask = async () => faultIn(await guard.askNode(address, signal), pod, address)
   const because = (await ask()) && (await ask())
   if (because === null) return null
-  const findOthers = async () => fabricAddressesOf((await readPods()).filter(({ name }) => name !== pod.name))
-  const isConfirmed = !pod.ready || (await reachesAny(askNode, await findOthers(), signal))
-  return signal.aborted ? null : { because, isConfirmed }
+  // A pod that is not ready may go even if Kubernetes cannot be read.
+  const pods = await (pod.ready ? readPods() : readPods().catch(() => []))
+  const others = fabricAddressesOf(pods.filter(({ name }) => name !== pod.name))
+  const [isConfirmed, membership] = await Promise.all([
+    pod.ready ? reachesAny(guard.askNode, others, signal) : true,
+    others.length === 0 ? null : glanceAtCluster(guard, others, signal),
+  ])
+  const worksForOthers = membership !== null && nodeOf(pod.name, { pods, membership })?.isSeenAlive === true
+  return signal.aborted || worksForOthers ? null : { because, isConfirmed }
+}
+
+/** Nodes that work answer within this time, and those that hang must not delay a recovery. */
+const glanceMs = 1_500
+
+const glanceAtCluster = async (
+  { openCluster, clock }: Pick<Guard, 'openCluster' | 'clock'>,
+  addresses: readonly string[],
+  signal: AbortSignal,
+): Promise<Membership> => {
+  await using source = await openCluster(addresses)
+  return await readMembership({
+    source,
+    clock,
+    signal: AbortSignal.any([signal, AbortSignal.timeout(glanceMs)]),
+  })
 }
 
 const reachesAny = async (

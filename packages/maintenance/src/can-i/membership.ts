@@ -8,6 +8,7 @@ import {
   everyRunReads,
   fullRequest,
 } from '@restate-preflight/engine/parts'
+import { isSeenAlive } from '../question/seen-alive.ts'
 
 /** The nodes of a cluster, to find out which of them a question is about. */
 export interface Membership {
@@ -33,6 +34,8 @@ export interface Member {
   readonly state: NodeState
   /** The version of Restate that it has registered; null if none. */
   readonly version: string | null
+  /** Whether the other nodes count it as alive, even if it does not answer here. */
+  readonly isSeenAlive: boolean
 }
 
 /** Reads the nodes and their states once, without running a check. */
@@ -53,6 +56,7 @@ const membershipIn = (snapshot: Snapshot): Membership => {
     isRegistered: registered,
     state: states.get(key)?.state ?? 'unreachable',
     version: entries.find((entry) => entry.id === id)?.binaryVersion ?? null,
+    isSeenAlive: id !== null && isSeenAlive(snapshot, id),
   }))
   return { state, because, nodes, silent: silentIn(snapshot) }
 }

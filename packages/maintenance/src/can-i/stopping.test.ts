@@ -34,6 +34,15 @@ describe('can-i stop', () => {
     })
   })
 
+  it('does not take a node for down that only hangs for this machine', () => {
+    const stalled = (builder: ClusterBuilder) =>
+      builder.lose(facts.ident, 'N1', 'RP3001').lose(facts.clusterState, 'N1', 'RP3001')
+    expect(ask(stalled(clusterBuilder().down('N3')), 'stop', [1]).answer).toBe('no')
+    expect(ask(stalled(clusterBuilder()), 'stop', [1]).answer).toBe('yes')
+    const hung = stalled(clusterBuilder()).change(facts.clusterState, seeingDead(1), 'N2')
+    expect(ask(hung, 'stop', [1]).because).toBe('n1 (N1) is already down')
+  })
+
   it('says no while another node is down, and to bring it back', () => {
     expect(ask(clusterBuilder().down('N3'), 'stop', [2])).toMatchObject({
       answer: 'no',

@@ -10,11 +10,12 @@ import {
   valuesOf,
   without,
 } from '@restate-preflight/core'
-import { beforeStep, disputesIn, factOf, partsOf, isDown } from '@restate-preflight/core/host'
+import { beforeStep, disputesIn, factOf, lifecycleOf, partsOf, isDown } from '@restate-preflight/core/host'
 import type { StepResults } from '@restate-preflight/engine/parts'
 import type { ClusterReading } from './danger.ts'
 import type { Judged, Question } from './question.ts'
 import { componentsForRemoval } from './removal-components.ts'
+import { markStalledAsWorking } from './seen-alive.ts'
 
 /** A question about the latest read. */
 export interface Asking extends ClusterReading {
@@ -52,8 +53,11 @@ export interface Modelled extends Asking {
 }
 
 export const situationOf = (asking: Asking): NodeSituation => {
-  const { snapshot, lifecycle, question, earlier } = asking
-  const known = partsOf(snapshot, lifecycle)
+  const { question, earlier } = asking
+  // The steps of a removal restart other nodes, so they must not count on a node that may hang.
+  const snapshot =
+    question.step === 'remove' ? asking.snapshot : markStalledAsWorking(asking.snapshot, question.nodes)
+  const known = partsOf(snapshot, snapshot === asking.snapshot ? asking.lifecycle : lifecycleOf(snapshot))
   if ('unread' in known) return { ...asking, unread: known.unread }
   const [oldest] = earlier ?? []
   const previous = earlier?.at(-1)
