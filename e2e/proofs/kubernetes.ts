@@ -24,7 +24,7 @@ import { proveStops } from './kubernetes/stops.ts'
 const { short: isShort, scenario: named } = parseArgs({
   options: { short: { type: 'boolean', default: false }, scenario: { type: 'string', multiple: true } },
 }).values
-const chosen = (named ?? (isShort ? ['hung-nodes'] : [...days.keys()])).map((name) => {
+const chosen = (named ?? (isShort ? ['hung-nodes', 'lost-features'] : [...days.keys()])).map((name) => {
   const day = days.get(name)
   if (day !== undefined) return { name, day }
   console.error(`Unknown scenario "${name}". Use one of: ${[...days.keys()].join(', ')}`)

@@ -22,6 +22,8 @@ const others: { readonly [name: string]: string } = {
   RESTATE_PREFLIGHT_TOKEN: 'token that requests to [`serve`](../how-to/serve.md) need',
   RESTATE_PREFLIGHT_HELM_RELEASE:
     'set by the Helm chart, so that denials of [the guard](guard.md) name chart values instead of flags',
+  RESTATE_PREFLIGHT_LAST_RUN:
+    'set by the Helm chart: `NAMESPACE/NAME` of the ConfigMap in which `serve` keeps [its last run](guard.md#the-history) for the guard',
   HOSTNAME: 'name of the pod, for `guard --manage-webhook`; set by Kubernetes',
   RESTATE_AUTH_TOKEN:
     'bearer token for the Admin API; see [where tokens go](../how-to/connect-to-a-cluster.md#set-the-url-and-the-token)',

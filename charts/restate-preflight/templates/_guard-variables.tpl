@@ -6,7 +6,7 @@
 {{/* Takes a text. The names of its ${VARIABLES}, as a JSON array. */}}
 {{- define "preflight.variablesIn" -}}
 {{- $names := list }}
-{{- range regexFindAll "\\$\\{[A-Za-z_]\\w*\\}" . -1 }}
+{{- range regexFindAll "\\$\\{[A-Za-z_]\\w*" . -1 }}
 {{- $names = append $names (trimAll "${}" .) }}
 {{- end }}
 {{- toJson $names }}

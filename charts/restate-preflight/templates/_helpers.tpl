@@ -42,6 +42,13 @@ true
 {{ include "preflight.name" . }}-guard.{{ .Release.Namespace }}.svc
 {{- end }}
 
+{{/* The ConfigMap that passes the last run of `serve` to the guard. Empty if they share PostgreSQL instead. */}}
+{{- define "preflight.lastRun" -}}
+{{- if and .Values.guard.enabled .Values.serve.enabled (not .Values.serve.postgres.secret) -}}
+{{ include "preflight.name" . }}-last-run
+{{- end }}
+{{- end }}
+
 {{- define "preflight.tokenSecret" -}}
 {{ .Values.serve.tokenSecret | default (printf "%s-token" (include "preflight.name" .)) }}
 {{- end }}

@@ -30,6 +30,9 @@ container:
 env:
   # Denials then name values of the chart instead of flags.
   - { name: RESTATE_PREFLIGHT_HELM_RELEASE, value: {{ .Release.Name | quote }} }
+  {{- with include "preflight.lastRun" . }}
+  - { name: RESTATE_PREFLIGHT_LAST_RUN, value: {{ $.Release.Namespace }}/{{ . }} }
+  {{- end }}
 {{- if .Values.guard.certManager.enabled }}
 volumeMounts:
   - { name: certificate, mountPath: /certificate, readOnly: true }
@@ -78,6 +81,12 @@ rules:
     resources: [configmaps]
     resourceNames: [{{ include "preflight.name" . }}-guard]
     verbs: [get, update]
+  {{- with include "preflight.lastRun" . }}
+  - apiGroups: ['']
+    resources: [configmaps]
+    resourceNames: [{{ . }}]
+    verbs: [get]
+  {{- end }}
   - apiGroups: ['']
     resources: [namespaces]
     resourceNames: [{{ .Release.Namespace | quote }}]

@@ -35,6 +35,9 @@ env:
   - name: RESTATE_PREFLIGHT_TOKEN
     valueFrom:
       secretKeyRef: { name: {{ include "preflight.tokenSecret" . | quote }}, key: token }
+  {{- with include "preflight.lastRun" . }}
+  - { name: RESTATE_PREFLIGHT_LAST_RUN, value: {{ $.Release.Namespace }}/{{ . }} }
+  {{- end }}
   - name: RESTATE_PREFLIGHT_HISTORY
   {{- if $serve.postgres.secret }}
     valueFrom:
@@ -110,6 +113,12 @@ rules:
   - apiGroups: ['']
     resources: [pods]
     verbs: [list]
+  {{- with include "preflight.lastRun" . }}
+  - apiGroups: ['']
+    resources: [configmaps]
+    resourceNames: [{{ . }}]
+    verbs: [patch]
+  {{- end }}
   {{- if not $serve.tokenSecret }}
   - apiGroups: ['']
     resources: [secrets]

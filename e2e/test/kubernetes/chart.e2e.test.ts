@@ -90,7 +90,7 @@ describe.skipIf(noHelm !== undefined)('the Helm chart', () => {
     const config = {
       clusters: { shop: { namespace: 'restate', ingress: { token: '${INGRESS_TOKEN}' } } },
       serve: { alerts: [{ url: '${SLACK_URL}' }, { url: 'https://hooks.example/literal' }] },
-      checks: { 'health/x': { options: { key: '${NEEDED}' } } },
+      checks: { 'health/x': { options: { key: '${NEEDED:-none}' } } },
     }
     const secret = { secretRef: { name: 'variables' } }
     const containerOf = (objects: readonly Rendered[], component: string) =>
@@ -110,6 +110,16 @@ describe.skipIf(noHelm !== undefined)('the Helm chart', () => {
             password,
           ]) as unknown,
         })
+    })
+
+    it('passes the last run of serve to the guard, unless they share PostgreSQL', async () => {
+      const variable = { name: 'RESTATE_PREFLIGHT_LAST_RUN', value: 'restate/restate-preflight-last-run' }
+      const objects = await render()
+      expect(find(objects, 'ConfigMap', 'last-run')).toBeDefined()
+      for (const component of ['serve', 'guard'])
+        expect(containerOf(objects, component)).toMatchObject({ env: expect.arrayContaining([variable]) })
+      for (const serve of [{ postgres: { secret: 'database' } }, { enabled: false }])
+        expect(JSON.stringify(await render({ serve }))).not.toContain('last-run')
     })
 
     it('gives the guard only the variables and the configuration that it reads', async () => {

@@ -2,6 +2,7 @@ import { crashingConfiguration } from './crashing-configuration.ts'
 import type { Day } from './day.ts'
 import { houseRules } from './house-rules.ts'
 import { hungNodes } from './hung-nodes.ts'
+import { lostFeatures } from './lost-features.ts'
 import { lostMachineOfAll, lostMachineOfOne, lostMachineOfThree } from './lost-machine.ts'
 import { lostRegistry } from './lost-registry.ts'
 import { operatorObjects } from './operator.ts'
@@ -14,6 +15,7 @@ export const days: ReadonlyMap<string, Day> = new Map([
   ['lost-machine-of-one', lostMachineOfOne],
   ['lost-machine-of-three', lostMachineOfThree],
   ['lost-machine-of-all', lostMachineOfAll],
+  ['lost-features', lostFeatures],
   ['lost-registry', lostRegistry],
   ['hung-nodes', hungNodes],
   ['crashing-configuration', crashingConfiguration],

@@ -6,6 +6,7 @@ import { attachBanHistory, type BanHistory, type Plan, type PlannedCheck } from 
 import { findComparisonError, listComparingGuards, listGuards } from '@restate-preflight/engine/parts'
 import type { OpenSource } from '../connect/disposable-source.ts'
 import { historyFileOf } from './history-file.ts'
+import type { SharedRun } from './read-last-run.ts'
 
 /** What a command needs to find reasons against restarts in its history. */
 export interface BanSearch {
@@ -19,6 +20,8 @@ interface SearchOptions {
   readonly isOnlyForAdvice?: boolean
   /** Default: as long as for a connection and a request to a node. */
   readonly timeoutMs?: number
+  /** Default: the history in the settings. */
+  readonly location?: string | SharedRun | null
 }
 
 /** The history that is named, or the default file if it exists; otherwise null. */
@@ -37,9 +40,9 @@ export const withBanHistory = (
   {
     isOnlyForAdvice = false,
     timeoutMs = settings.connectTimeoutMs + settings.rpcTimeoutMs,
+    location = findHistory(settings),
   }: SearchOptions = {},
 ): OpenSource => {
-  const location = findHistory(settings)
   if (!source.live || location === null) return source
   const requireHistory =
     settings.policy.requireHistory || profileOf('maintenance', config).policy?.requireHistory

@@ -17,6 +17,13 @@ import { type BanHistory, withDeadline } from '@restate-preflight/engine'
 import { historyName, historyReader, openHistory } from '@restate-preflight/history'
 import { clusterOf } from './recorder.ts'
 
+/** The last run, which another process provides instead of its history. */
+export interface SharedRun {
+  readonly name: string
+  /** Null if there is none yet. */
+  readonly read: (signal: AbortSignal) => Promise<Snapshot | null>
+}
+
 interface ReadOptions {
   readonly settings: Pick<Settings, 'cluster' | 'diskCapacityBytes'>
   /** Whether a check needs `facts.history`. */
@@ -29,17 +36,21 @@ type LastRun = Pick<BanHistory, 'earlier' | 'recorded'>
 
 /** What a history has of the cluster of a snapshot, or why it has nothing. It is only read. */
 export const readLastRun = async (
-  location: string,
+  location: string | SharedRun,
   snapshot: Snapshot,
   options: ReadOptions,
 ): Promise<BanHistory> => {
-  const history = historyName(location)
+  const history = typeof location === 'string' ? historyName(location) : location.name
+  const read = async (signal: AbortSignal): Promise<LastRun | null> =>
+    typeof location === 'string'
+      ? openAndRead(location, snapshot, { ...options, signal })
+      : keepIfOwn(await location.read(signal), snapshot, history)
   const whenLate = (): never => {
     const message = `${history} did not answer within ${options.timeoutMs / 1_000} s.`
-    throw new PreflightError(looksLikeDatabase(location) ? 'RP1242' : 'RP1221', message, { target: history })
+    throw new PreflightError(looksLikeDatabase(history) ? 'RP1242' : 'RP1221', message, { target: history })
   }
   try {
-    const last = await withDeadline((signal) => openAndRead(location, snapshot, { ...options, signal }), {
+    const last = await withDeadline(read, {
       limitMs: options.timeoutMs,
       signal: options.signal,
       whenLate,
@@ -76,25 +87,23 @@ const openAndRead = async (
   const cluster = await clusterOf(history, settings.cluster, snapshot)
   if (cluster === undefined) return null
   const earlier = await history.latest(cluster.id, { fingerprint, onDamage: rethrow })
-  // Another cluster can have had the same name or address.
-  if (earlier === null || readFingerprint(snapshot, earlier, historyName(location)) !== fingerprint)
-    return null
-  if (!needsCounts) return { earlier }
+  const own = keepIfOwn(earlier, snapshot, historyName(location))
+  if (own === null || !needsCounts) return own
   const until = { now: Date.now(), diskCapacityBytes: settings.diskCapacityBytes }
-  return { earlier, recorded: await historyReader()(history, cluster, until) }
+  return { ...own, recorded: await historyReader()(history, cluster, until) }
 }
 
 const rethrow = (error: PreflightError): never => {
   throw error
 }
 
-const readFingerprint = (
-  snapshot: Snapshot,
-  earlier: Snapshot,
-  target: string,
-): string | null | undefined => {
+/** Another cluster can have had the same name or address. */
+const keepIfOwn = (earlier: Snapshot | null, snapshot: Snapshot, target: string): LastRun | null => {
+  if (earlier === null) return null
+  const fingerprint = valueOf(snapshot, facts.nodesConfiguration)?.clusterFingerprint ?? null
   try {
-    return valueOf(withEarlierSnapshot(snapshot, earlier), facts.earlierSnapshot)?.fingerprint
+    const compared = valueOf(withEarlierSnapshot(snapshot, earlier), facts.earlierSnapshot)
+    return compared?.fingerprint === fingerprint ? { earlier } : null
   } catch (error) {
     const message = `${target}: the snapshot of the last run is damaged: ${messageOf(error)}`
     throw new PreflightError('RP1240', message, { target })

@@ -2,7 +2,8 @@ import type { PlannedCollector } from '@restate-preflight/engine'
 import type { KubernetesApi } from '@restate-preflight/kubernetes'
 import type { GuardProcess } from '@restate-preflight/kubernetes/guard'
 import { connect } from '../../connect/connection.ts'
-import { type BanSearch, withBanHistory } from '../../history/ban-history.ts'
+import { type BanSearch, findHistory, withBanHistory } from '../../history/ban-history.ts'
+import { findSharedRun } from '../../history/shared-run.ts'
 import { showProgress } from '../../output/progress.ts'
 import { openSource } from '../../connect/source.ts'
 
@@ -31,12 +32,11 @@ export const clusterOpener = async (
   }
   // Opening does not connect yet, but reports invalid settings before the first decision.
   await (await open(['localhost']))[Symbol.asyncDispose]()
+  // The default file belongs to a user, and not to a server.
+  const location = settings.history === null ? (findSharedRun(api) ?? null) : findHistory(settings)
   return {
-    // The default file belongs to a user, and not to a server.
     openCluster: async (ofPods) =>
-      settings.history === null
-        ? open(ofPods)
-        : withBanHistory(await open(ofPods), search, { timeoutMs: maxHistoryMs }),
+      withBanHistory(await open(ofPods), search, { timeoutMs: maxHistoryMs, location }),
     askNode: async (address, signal) => {
       // A node reports its identity from memory, so that takes no longer than a connection.
       const rpcTimeoutMs = Math.min(settings.rpcTimeoutMs, settings.connectTimeoutMs, maxReplyMs)

@@ -1,13 +1,15 @@
 import { hash } from 'node:crypto'
 import type { LoadedConfig, Rhythm, Settings } from '@restate-preflight/config'
 import { facts } from '@restate-preflight/core'
-import { compareSeverity, hourMs } from '@restate-preflight/core/host'
+import { compareSeverity, hourMs, messageOf } from '@restate-preflight/core/host'
 import type { Report, StatusReport } from '@restate-preflight/engine'
 import { type History, historyReader } from '@restate-preflight/history'
 import type { Schedule } from '@restate-preflight/server'
 import { checkCluster } from '../../check/check-cluster.ts'
 import { clusterFlagsFor } from '../../flags/cluster-flags.ts'
 import { recorderIn } from '../../history/recorder.ts'
+import { shareLastRun } from '../../history/shared-run.ts'
+import { printNotice } from '../../output/notices.ts'
 import type { Judging } from '../../check/judging.ts'
 import { limitedSignal } from '../../processes/limited-signal.ts'
 import { openOrExplain } from '../../connect/open-or-explain.ts'
@@ -53,7 +55,7 @@ export const scheduleOf = (input: ScheduleInput): Schedule => {
       const { signal } = limited
       const hour = Math.floor(now() / hourMs)
       const needsTrimPoints = input.readsTrimPoints && hour !== hourWithTrimPoints
-      const { report } = await checkCluster({
+      const { report, recording } = await checkCluster({
         settings,
         prepared,
         // Read again, because waivers are added and expire.
@@ -74,11 +76,16 @@ export const scheduleOf = (input: ScheduleInput): Schedule => {
         onPause: (snapshot) =>
           onStatus(completed(statusIn(snapshot, settings, { tool, withStore: false, signal }))),
       })
+      await shareLastRun(history, settings, recording).catch(warnAboutSharing)
       if (report.cluster.fingerprint !== null) hourWithTrimPoints = hour
       return completed(report)
     },
   }
 }
+
+/** The guard then compares with an older run. */
+const warnAboutSharing = (error: unknown): void =>
+  printNotice(`The run was not passed to the guard: ${messageOf(error)}`)
 
 /** Other clusters, and the settings of the process itself, do not affect a check. The environment can set the connection. */
 const variantOf = ({ settings, loaded, prepared, selection, tool }: ScheduleInput): string => {
