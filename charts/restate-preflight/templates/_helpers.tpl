@@ -37,6 +37,11 @@ true
 {{- end }}
 {{- end }}
 
+{{/* In the mode `warn`, nothing may be blocked. */}}
+{{- define "preflight.failurePolicy" -}}
+{{ eq .Values.guard.mode "warn" | ternary "Ignore" .Values.guard.failurePolicy }}
+{{- end }}
+
 {{/* The name at which the API server calls the guard. */}}
 {{- define "preflight.guardHost" -}}
 {{ include "preflight.name" . }}-guard.{{ .Release.Namespace }}.svc

@@ -19,7 +19,7 @@ webhooks:
     admissionReviewVersions: [v1]
     sideEffects: NoneOnDryRun
     timeoutSeconds: 30
-    failurePolicy: {{ .Values.guard.failurePolicy }}
+    failurePolicy: {{ include "preflight.failurePolicy" . }}
     clientConfig:
       {{- toYaml $client | nindent 6 }}
     namespaceSelector:

@@ -29,13 +29,6 @@ export const installChart = async (stage: Stage): Promise<void> => {
   assert.match(await follow(stage, 'Try the guard'), /Warning: restate-preflight allows this/)
 }
 
-/** Sets `failurePolicy: Fail`. This upgrade must keep the token. */
-export const failClosed = async (stage: Stage): Promise<void> => {
-  const before = await tokenOf(stage)
-  await follow(stage, 'Choose what happens while the guard is down')
-  assert.ok(before !== '' && (await tokenOf(stage)) === before, 'the upgrade changed the token')
-}
-
 /** The dashboard needs the token, and shows a recorded run with all nodes. */
 export const openDashboard = async (stage: Stage): Promise<void> => {
   const run = await lastRun(stage)
@@ -59,9 +52,10 @@ export const configure = async (stage: Stage): Promise<void> => {
   await writeFile(join(stage.cwd, 'values.yaml'), values)
   await writeFile(join(stage.cwd, 'waivers.yaml'), 'waivers: []\n')
   const pods = () => stage.kubectl('get', 'pods', '-l', 'app.kubernetes.io/component=serve', '-o', 'name')
-  const before = await pods()
+  const [before, token] = [await pods(), await tokenOf(stage)]
   await stage.shell(`SLACK_URL=http://127.0.0.1:1\n${commands}`)
   assert.notEqual(await pods(), before)
+  assert.equal(await tokenOf(stage), token)
   await using dashboard = await forwardDashboard(stage)
   assert.ok((await dashboard.read(`/api/clusters/${namespace}/runs/${run}`)).includes(run))
 }
@@ -127,7 +121,6 @@ export const uninstallChart = async (stage: Stage): Promise<void> => {
 /** The guard must not block this, although its pods go with the namespace and its policy is `Fail`. */
 export const deleteNamespaceWithGuard = async (stage: Stage): Promise<void> => {
   await follow(stage, 'Install the chart')
-  await failClosed(stage)
   await stage.kubectl('delete', 'namespace', namespace, '--timeout=5m')
   const [, removeRest = ''] = await blocks('Uninstall')
   await stage.shell(removeRest)

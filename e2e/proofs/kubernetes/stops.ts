@@ -35,8 +35,6 @@ export const proveStops = async (stage: Stage, service: CounterService, isShort:
     await guarded('rollout restart', rolloutRestart)
     await guarded('an eviction while another node hangs', evictionWhileAnotherHangs)
   }
-  // With Ignore, Kubernetes would stop pods unchecked until the guard is back.
-  await run('Set failurePolicy to Fail', chart.failClosed)
   await guarded('upgrade from 1.7.12 to 1.8.1, and the guard is killed', withGuardKilled(upgrade))
   if (!isShort) {
     await guarded('two evictions, and the guard is killed', withGuardKilled(twoEvictions))

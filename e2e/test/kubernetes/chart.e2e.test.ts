@@ -49,6 +49,16 @@ describe.skipIf(noHelm !== undefined)('the Helm chart', () => {
     expect(await render()).toEqual(await render())
   })
 
+  it.each([
+    [{}, 'Fail'],
+    [{ failurePolicy: 'Ignore' }, 'Ignore'],
+    [{ mode: 'warn' }, 'Ignore'],
+  ])('with the guard %j has the failure policy %s', async (guard, failurePolicy) => {
+    expect(find(await render({ guard }), 'ValidatingWebhookConfiguration')).toMatchObject({
+      webhooks: [{ failurePolicy }, {}],
+    })
+  })
+
   it('can get the certificate from cert-manager', async () => {
     const objects = await render({ guard: { certManager: { enabled: true } } })
     expect(find(objects, 'ValidatingWebhookConfiguration')?.metadata).toMatchObject({

@@ -161,7 +161,7 @@ describe.skipIf(noKubernetes !== undefined)('the API server of Kubernetes', () =
       for (const [pod, status] of Object.entries(statuses))
         await run(`kubectl patch pod ${pod} --subresource status -p '${JSON.stringify({ status })}'`)
       await kubernetes.run(`kubectl label namespace ${shop} pod-security.kubernetes.io/warn=restricted`)
-      notes = await helm('guard.failurePolicy=Fail')
+      notes = await helm('guard.enabled=true')
       await vi.waitFor(async () => expect(await isGuarded(evict('restate-0'))).toBe(true), {
         timeout: 60_000,
       })

@@ -9,7 +9,7 @@ import { assertProtected, type Day, guardOnly, installChartWith, uidsOf } from '
 /** The first pod of a rollout crashes at each start. The others stay and are protected, and the rollback needs no override. */
 export const crashingConfiguration: Day = async (stage, service) => {
   await startRestate(stage, '1.8.1', service)
-  await installChartWith(stage, `${guardOnly},guard.failurePolicy=Fail`)
+  await installChartWith(stage, guardOnly)
   await untilSettled(stage)
   const others = podNames.slice(0, 2)
   const before = await uidsOf(stage, others)

@@ -16,7 +16,7 @@ import {
 /** Two of three nodes hang. Each may be deleted at once and at the first attempt, while the one that works stays protected. */
 export const hungNodes: Day = async (stage, service) => {
   await startRestate(stage, '1.8.1', service)
-  await installChartWith(stage, `${guardOnly},guard.failurePolicy=Fail`)
+  await installChartWith(stage, guardOnly)
   await untilSettled(stage)
   const hung = podNames.slice(1)
   await stage.kubernetes.signal('SIGSTOP', '-n', namespace, ...hung)

@@ -81,7 +81,7 @@ const startOn = async (
 /** With `Fail`, and on the machine that stays, so that no request passes because the guard is gone. */
 const installGuardNextTo = async (machine: Machine, stage: Stage): Promise<string> => {
   await stage.kubectl('cordon', machine.name)
-  return installChartWith(stage, `${guardOnly},guard.failurePolicy=Fail`)
+  return installChartWith(stage, guardOnly)
 }
 
 /** What the documentation of Kubernetes advises after a shutdown that was not graceful. */

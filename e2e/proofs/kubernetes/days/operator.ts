@@ -37,7 +37,7 @@ export const operatorObjects: Day = async (stage, service) => {
   await release(stage, service)
 
   // As in the guide, the chart comes first, so that it guards the restart that opens the ports.
-  await installChartWith(stage, 'serve.persistence.enabled=false,guard.failurePolicy=Fail')
+  await installChartWith(stage, 'serve.persistence.enabled=false')
   assert.match(
     (await denialOf(stage, 'delete', 'pod', 'restate-0', '--dry-run=server')) ?? '',
     /networkPeers/,

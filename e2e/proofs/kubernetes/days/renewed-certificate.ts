@@ -44,7 +44,7 @@ const renew = async (stage: Stage): Promise<void> => {
   )
 }
 
-/** The only node may never stop, and the policy is `Ignore`. So a dry run that succeeds shows an unguarded moment. */
+/** The only node may never stop, so the guard itself must deny each dry run. */
 const whileProbing = async (stage: Stage, change: () => Promise<void>): Promise<string> => {
   await assertProtected(stage, 'restate-0')
   const token = await tokenOf(stage)
