@@ -21,6 +21,7 @@ export const eventsOf = (periods: readonly Period[], from: number): readonly Tim
   const latest = new Map<string, Period>()
   const troubled = new Set<string>()
   const events: TimedEvent[] = []
+  const registeredAt = new Map(registrationsIn(periods, 0).map(({ value, since }) => [value, since]))
   for (const period of periods.toSorted(byStartAndKind)) {
     const { kind, subject, value, since } = period
     if (kind === 'services' || kind === 'deployment' || kind === 'peak' || kind === 'routine') continue
@@ -31,7 +32,7 @@ export const eventsOf = (periods: readonly Period[], from: number): readonly Tim
       troubled.add(`${nodeOf(period) ?? outageOfState[value]} ${since}`)
       events.push(eventOf(kind, period, value))
     } else if (kind === 'metadata') {
-      events.push(...changeIn(period))
+      events.push(...changeIn(period).map((event) => dateByRegistration(event, registeredAt)))
     } else if (kind === 'outage') {
       if (!troubled.has(`${subject} ${since}`)) events.push(eventOf(kind, period, period.label))
     } else if (kind === 'finding') {
@@ -73,6 +74,12 @@ export const changeIn = (period: Period): readonly TimedEvent[] => {
   const change = parsed<MetadataEvent>(period.label)
   if (change === null) return []
   return [{ ...eventOf('metadata', period, describeChange(change)), node: null, change }]
+}
+
+/** Other changes only have the time of the run that saw them. */
+const dateByRegistration = (event: TimedEvent, registeredAt: ReadonlyMap<string, string>): TimedEvent => {
+  const at = event.change?.what === 'release' ? registeredAt.get(event.change.subject) : undefined
+  return at === undefined ? event : { ...event, since: at, lastSeenAt: at, until: at }
 }
 
 /** The keys of the outages that a state of the cluster already names. */

@@ -4,7 +4,7 @@ import { type ClusterBuilder, clusterBuilder, deployment, service } from '@resta
 import { describe, expect, it } from 'vitest'
 import { historyReport, metrics, openHistory, trendReport } from '../../src/index.ts'
 import type { TestBackend } from '../backends.ts'
-import { runAt } from '../runs.ts'
+import { minute, runAt } from '../runs.ts'
 
 const shop = (nodes = 3) =>
   clusterBuilder({ nodes })
@@ -68,6 +68,24 @@ export const describeMetadata = (backend: TestBackend) =>
     ])('has the event "%s" once', async (text, changed) => {
       const { changes } = await after(shop(), changed, changed)
       expect(changes.filter((change) => change.includes(text))).toHaveLength(1)
+    })
+
+    it('dates a release by its registration, as the timeline does', async () => {
+      const createdAt = new Date(minute(3)).toISOString()
+      const released = shop()
+        .set(facts.deployments, [deployment(), deployment({ id: 'dp_2', createdAt })])
+        .set(facts.services, [service({ revision: 2, deployment: 'dp_2' })])
+      await using history = await openHistory(await backend.newLocation())
+      await history.record(await runAt(0, { cluster: shop() }))
+      await history.record(await runAt(10, { cluster: released }))
+      const [cluster = expect.unreachable()] = await history.clusters()
+      for (const onlyMetadata of [true, false]) {
+        const { events } = await historyReport(history, cluster, 0, { onlyMetadata })
+        const releases = events.filter(
+          ({ kind, change }) => kind === 'deployment' || change?.what === 'release',
+        )
+        expect(releases.map(({ since }) => since)).toEqual([createdAt])
+      }
     })
 
     it('shows a change across runs that could not read it, and no free text', async () => {
