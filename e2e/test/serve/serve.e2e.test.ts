@@ -235,7 +235,7 @@ describe.skipIf(skip !== undefined)(
       await expect.poll(async () => (await data())[0]?.length, soon).toBeGreaterThan(times.length)
       expect(await shown()).toEqual(atFirst)
       await page.locator('h1').hover()
-      await expect.poll(shown, soon).toEqual([expect.any(String), `highest ${Math.max(...values)}`])
+      await expect.poll(shown, soon).toEqual([expect.any(String), `highest shown ${Math.max(...values)}`])
     })
 
     it('shows the past incident in UTC, and leads through its report back to the cluster', async () => {

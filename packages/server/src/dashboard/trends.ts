@@ -78,7 +78,9 @@ const figure = (
       <p class="faint">${breakable(title)}</p>
       <p class="ends">
         <strong>${latest}</strong>
-        <span class="faint peak">${values.length === 0 ? null : `highest ${text(Math.max(...values))}`}</span>
+        <span class="faint peak"
+          >${values.length === 0 ? null : `highest shown ${text(Math.max(...values))}`}</span
+        >
       </p>
     </figcaption>
     <div
