@@ -222,6 +222,7 @@ describe('check', () => {
     ['running', { kind: 'code', name: 'load' }, /after the step "load".*outside of steps/],
     ['waiting', { kind: 'signal', name: 'paid' }, /signal "paid".*uses the same name/],
     ['waiting', { kind: 'timer', dueSeconds: 600 }, /fires in 10 min.*duration of the sleep/],
+    ['waiting', { kind: 'timer', dueSeconds: -90 }, /was due .* ago.*Restate has not fired/],
     [
       'behind-call',
       { kind: 'key', name: 'all', awaitedCall: 'inv_7', stateBytes: 9e6 },
@@ -234,6 +235,19 @@ describe('check', () => {
     ],
   ])('names where calls hang, with its remedy: %s %j', async (state, position, expected) => {
     expect(await words(checked(scene(past, group(31, state, [59, 3], { position }))))).toMatch(expected)
+  })
+
+  it.each([
+    [-500, true],
+    [500, false],
+  ])('reports a few calls whose timer is due in %i s: %s', async (dueSeconds, isReported) => {
+    const asleep = group(4, 'waiting', [600, 590], {
+      timerSeconds: 90,
+      position: { kind: 'timer', dueSeconds },
+    })
+    const screen = await words(checked(scene(group(1_900, 'succeeded', [3_000, 1]), asleep)))
+    expect(screen.includes('timer that was due 8 min ago'), screen).toBe(isReported)
+    expect(screen.includes('MEDIUM')).toBe(isReported)
   })
 
   it('does not blame the calls that other handlers have made for a step that hangs', async () => {

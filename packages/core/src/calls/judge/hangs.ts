@@ -84,10 +84,12 @@ const hangSeconds = ({ groups, lateSeconds }: Judged): number => {
   return Math.max(longWaitSeconds, lateFactor * Math.max(lateSeconds, longest?.seconds ?? 0))
 }
 
-const stoodSeconds = (group: CallGroup): number =>
-  group.position?.kind === 'timer' || group.state === 'retrying'
-    ? 0
-    : changedAgo(group).oldest - (group.timerSeconds ?? 0)
+/** A call that sleeps only stands once its timer is due. */
+const stoodSeconds = (group: CallGroup): number => {
+  if (group.state === 'retrying') return 0
+  if (group.position?.kind === 'timer') return Math.max(0, -(group.position.dueSeconds ?? 0))
+  return changedAgo(group).oldest - (group.timerSeconds ?? 0)
+}
 
 const isUndisturbed = (group: CallGroup): boolean => hasSucceeded(group) && group.erredSeconds === undefined
 const isLong = ({ seconds }: CallGroup): boolean => seconds >= longWaitSeconds

@@ -8,7 +8,7 @@ import { asOptional } from '../../steps.ts'
 /** What helps calls that are late at this position; nothing if the position does not show it. */
 export const remedyAt = (position: CallPosition | undefined): readonly ActionText[] => {
   if (position === undefined) return []
-  const { kind, name, resource = '', awaitedCall } = position
+  const { kind, name, resource = '', awaitedCall, dueSeconds = 0 } = position
   const inspecting = (text: string): ActionText =>
     awaitedCall === undefined
       ? `${text}.`
@@ -23,6 +23,10 @@ export const remedyAt = (position: CallPosition | undefined): readonly ActionTex
         'Look for code outside of steps that waits without a timeout. To repeat the calls that hang, restart the service.',
       ]
     case 'timer':
+      if (dueSeconds <= -overdueSeconds)
+        return [
+          'Restate has not fired this timer. Check whether the clock of a node has jumped, as on a machine that was suspended.',
+        ]
       return [
         name === undefined
           ? 'Check the duration of the sleep in the code. If it is part of a loop, check why the loop does not end.'
@@ -48,6 +52,9 @@ export const remedyAt = (position: CallPosition | undefined): readonly ActionTex
       return []
   }
 }
+
+/** The clocks of nodes can differ by some seconds. */
+const overdueSeconds = 60
 
 const limits: Readonly<Record<string, string>> = {
   'invoker-concurrency': '`worker.invoker.concurrent-invocations-limit`',
