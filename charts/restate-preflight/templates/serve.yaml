@@ -72,7 +72,7 @@ metadata:
   {{- include "preflight.metadata" $component | nindent 2 }}
 spec:
   replicas: {{ $serve.replicas }}
-  # Only one process may have the file of the history, and workers of earlier releases need the same configuration.
+  # Only one process may have the file of the history, and a new version may migrate a database.
   strategy:
     type: Recreate
   selector:

@@ -141,3 +141,16 @@ it('the waivers of ae9252a9 hold for its configured cluster, with a fingerprint 
     waivers: { entries: [{ state: 'active' }, { state: expect.not.stringMatching('elsewhere') }] },
   })
 })
+
+it('the history of ae9252a9 keeps its reports, and its snapshots keep their exit codes', async () => {
+  const files = release('ae9252a9')
+  for (const name of ['first', 'released', 'node-down']) {
+    const then = files.json<Report & { run: { id: string } }>(`report-${name}.json`)
+    expect(await json('history', 'show', then.run.id, '--history', files.path('history.db'))).toMatchObject({
+      run: then.run,
+      findings: then.findings.map(({ id, summary }) => ({ id, summary })),
+    })
+    const now = await json<Report>('check', '--from', files.path(`snapshot-${name}.json.gz`))
+    expect(now.gate.exitCode).toBe(then.gate.exitCode)
+  }
+})

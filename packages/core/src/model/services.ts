@@ -43,7 +43,7 @@ export interface Service extends CodeOptions {
   /** Whether it can be called through the ingress. */
   readonly isPublic: boolean
   readonly handlers: readonly Handler[]
-  /** The option `metadata` of its code. A secret value is `***`. Missing if it is empty, and in snapshots before 0.1.2. */
+  /** The option `metadata` of its code. A secret value is `***`. Missing if it is empty, and in snapshots of older versions. */
   readonly metadata?: Readonly<Record<string, string>>
   /** Durations such as `1h 30m`, which the helper `restateDurationMs` parses; null if the setting does not apply. */
   readonly idempotencyRetention: string | null
@@ -53,7 +53,7 @@ export interface Service extends CodeOptions {
   readonly abortTimeout: string | null
 }
 
-/** Options of a service or a handler. Missing if those of the service apply, and in snapshots before 0.1.3. */
+/** Options of a service or a handler. Missing if those of the service apply, and in snapshots of older versions. */
 export interface CodeOptions {
   readonly documentation?: string
   /** Whether state is read on demand, instead of being sent with each attempt. */

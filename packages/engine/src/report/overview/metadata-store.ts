@@ -9,7 +9,7 @@ import type {
 import { repeatedElections, type ValueLimit, valueLimitIn } from '@restate-preflight/core/helpers'
 import { factOf, membersIn, termReadingOf, weaknessIn } from '@restate-preflight/core/host'
 
-/** The metadata store as seen by each node, and its storage (`status --metadata`, audits and `serve`). Reports before 0.1.3 have only `nodes`. */
+/** The metadata store as seen by each node, and its storage (`status --metadata`, audits and `serve`). Reports of earlier versions can have only `nodes`. */
 export interface MetadataStoreReport {
   /** All nodes that are registered or that answered. */
   readonly nodes: readonly MetadataAccessReport[]
