@@ -95,5 +95,5 @@ export default definePlugin(
     leadersStay,
     limitsAreDistant,
   ],
-  { name: '@restate-preflight/plugin-health', version: '0.1.9' },
+  { name: '@restate-preflight/plugin-health', version: '0.2.0' },
 )

@@ -27,5 +27,5 @@ export default definePlugin(
     subscriptionsUnique,
     servicesKept,
   ],
-  { name: '@restate-preflight/plugin-services', version: '0.1.9' },
+  { name: '@restate-preflight/plugin-services', version: '0.2.0' },
 )
