@@ -8,4 +8,6 @@ export const saveMemory = (): void => {
   setFlagsFromString('--no-parallel-scavenge')
   // TurboFan takes much memory, and saves checks little time.
   setFlagsFromString('--no-turbofan')
+  // By default, Maglev compiles most of a check within minutes, and the process keeps the memory that this has taken.
+  setFlagsFromString('--invocation-count-for-maglev=50000')
 }
