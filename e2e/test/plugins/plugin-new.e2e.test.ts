@@ -70,11 +70,11 @@ afterAll(async () => {
   await rm(workshop, { recursive: true, force: true })
 })
 
-it('a plugin with the peer range of 0.1.0 installs and loads', async () => {
+it('a plugin of 0.1 installs and loads with the peer range of the changelog', async () => {
   const consumer = await mkdtemp(join(workshop, 'consumer-'))
   const source = await mkdtemp(join(workshop, 'earlier-'))
   const manifest = { name: 'earlier', version: '1.0.0', type: 'module', exports: './plugin.js' }
-  const peerDependencies = { 'restate-preflight': '^0.1.0' }
+  const peerDependencies = { 'restate-preflight': '>=0.1.0' }
   await writeFile(join(source, 'package.json'), JSON.stringify({ ...manifest, peerDependencies }))
   await copyFile(fixture('releases/44f0dd9b/acme-outcomes.ts'), join(source, 'plugin.js'))
   await writeFile(join(consumer, 'package.json'), '{}')
