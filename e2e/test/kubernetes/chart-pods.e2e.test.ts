@@ -209,7 +209,7 @@ describe.skipIf((noKubernetes ?? noHelm) !== undefined)('the pods of the chart',
   it('record an event with the cause if the API server cannot reach them', async () => {
     await vi.waitFor(
       async () =>
-        expect(await signsIn('earlier-true')).toMatch(/does not reach the guard.+no endpoints available/),
+        expect(await signsIn('upgraded-true')).toMatch(/does not reach the guard.+no endpoints available/),
       soon,
     )
   })
