@@ -5,7 +5,7 @@
 
 import type { Instant } from './scalar.ts'
 
-/** What `can-i`, `plan`, or the guard is asked to allow. The profile `pre-deploy` asks to `register`, and `maintenance` to `restart`. */
+/** What `can-i`, `plan` or the guard is asked to allow. The profile `pre-deploy` asks to `register`, and `maintenance` to `restart`. */
 export interface PlannedStep {
   /** The guard cannot know whether a pod returns, so it asks to `stop` during a rollout too. */
   readonly kind: 'stop' | 'restart' | 'upgrade' | 'remove' | 'register' | 'remove-deployment'

@@ -4,6 +4,7 @@ import {
   changedAgo,
   collectedAt,
   countOf,
+  freshSeconds,
   handlerKey,
   type HandlerVerdict,
   isOpen,
@@ -116,6 +117,7 @@ export const findDowntime = (
   const usual = new Map(verdicts.map((one) => [handlerKey(one), one.baseline.p90Seconds]))
   const groups = (outcomes.groups ?? []).flatMap((group): CallGroup | [] => {
     if (!excused.has(group)) return group
+    if (isInterruptedWait(group, verdicts)) return { ...group, state: 'waiting', error: undefined }
     if (isOpen(group)) return []
     // Dated by their end, these calls cannot pass a release before the calls that followed them have a result.
     const started = watch.smoke === undefined ? group.changed : group.started
@@ -127,6 +129,13 @@ export const findDowntime = (
 
 /** Whether the last attempts of these calls found no endpoint, or a proxy without one. */
 const isUnreached = ({ state, error }: CallGroup): boolean => state === 'retrying' && error?.code === 'RT0010'
+
+/** Restate hides the position of a call that it cannot reach. Without the calls that waited before the restart, a usual wait would look new. */
+const isInterruptedWait = (group: CallGroup, verdicts: readonly HandlerVerdict[]): boolean => {
+  const own = verdicts.find((one) => handlerKey(one) === handlerKey(group))
+  if (!isUnreached(group) || own === undefined || own.usualWaits.size === 0) return false
+  return group.seconds - waitedAgo(group) >= (own.lateSeconds < Infinity ? own.lateSeconds : freshSeconds)
+}
 
 /** A call is pinned by the first message of its service. */
 const hasAnswer = (group: CallGroup): boolean =>

@@ -9,6 +9,7 @@ import { isReturn } from './release.ts'
 import { registeredSecondsOf } from './rollout.ts'
 import { failed, inconclusive } from './rulings.ts'
 import { smokeTestFailed } from './smoke-rules.ts'
+import { moreCallsWait } from './wait-rules.ts'
 
 /** The failure only stands if the time runs out. */
 export const deploymentIsDown: ReleaseRule = (evidence) => {
@@ -43,10 +44,11 @@ const succeedsSlowly = ({ trouble }: HandlerVerdict): boolean =>
   trouble.groups.some((group) => !isOpen(group)) &&
   trouble.groups.every(({ error }) => error === undefined)
 
+/** A rise in the calls that wait is the better reason, because it will not end with the start. */
 export const waitingCallsAreOpen: ReleaseRule = (evidence) => {
   const open = evidence.downtime?.open ?? 0
   const because = `${counted(open, 'call')} that waited for the start ${agree(open, 'has', 'have')} not ended`
-  return open === 0 ? undefined : inconclusive(evidence, 'undecided', because)
+  return open === 0 ? undefined : (moreCallsWait(evidence) ?? inconclusive(evidence, 'undecided', because))
 }
 
 /** A cold start and slow code look the same until a later call ends. */

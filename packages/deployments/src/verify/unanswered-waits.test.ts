@@ -122,6 +122,26 @@ it('counts the earlier waits that Restate 1.6 shows as retried after two restart
   })
 })
 
+it('counts the earlier waits that a restart in place has left without an endpoint', async () => {
+  const error = { status: 500, code: 'RT0010', reason: 'connection refused', kind: 1 }
+  const change = (cluster: ClusterBuilder, now: number): ClusterBuilder => {
+    const refuse = (group: CallGroup): CallGroup =>
+      group.state === 'waiting' && group.started[1] > now + 5
+        ? { ...group, state: 'retrying', position: undefined, error, erredSeconds: now, changed: [now, now] }
+        : group
+    return cluster.change(facts.outcomes, (all) => ({ ...all, groups: (all.groups ?? []).map(refuse) }))
+  }
+  const verify = (every: number) => {
+    const all = [...arrive(-100, 0, 4), ...arrive(0, 1, Infinity), ...arrive(1, 30, every)]
+    return watched([all.map((call) => ({ ...call, deployment: 'dp_2' }))], { change, from: 20, forMs: 0 })
+  }
+  expect(await verify(1)).toMatchObject({
+    exitCode: 3,
+    because: expect.stringContaining('"review" than before'),
+  })
+  expect(await verify(4)).toMatchObject({ exitCode: 3, because: expect.stringContaining('for the start') })
+})
+
 describe('a new approval step', () => {
   const withDuration = (all: readonly Call[], durationSeconds: number) =>
     watched([], {
