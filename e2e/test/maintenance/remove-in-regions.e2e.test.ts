@@ -1,10 +1,11 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import { expect, it } from 'vitest'
 import { eventually } from '../../src/eventually.ts'
 import { operatorOf } from '../../src/operator.ts'
 import { stepsText } from '../../src/preflight.ts'
 import { patientGossip } from '../gate/healthy-setups.ts'
 import { planRegions, replicationOverRegions } from '../gate/two-regions.ts'
-import { askToRemove, emptyNodes, startWithCounters } from './removal.ts'
+import { askToRemove, followSteps, startWithCounters } from './removal.ts'
 
 it('empties a node without a trim at once if each region has its own bucket', async () => {
   await using buckets = new AsyncDisposableStack()
@@ -19,9 +20,18 @@ it('empties a node without a trim at once if each region has its own bucket', as
   const askForSteps = async (): Promise<string> => stepsText((await askToRemove(cluster, 'n3')).nextSteps)
   await expect.poll(askForSteps, eventually).toContain('set-storage-state')
 
-  const steps = await askForSteps()
-  expect(steps).toContain('Wait 4s (`worker.trim-delay-interval`) until Restate trims the logs.')
-  expect(steps).not.toContain('--trim-log')
-  await emptyNodes(cluster, 'n3')
+  // The first snapshots precede the end of the old segments, so a second round may be needed.
+  let last = await askToRemove(cluster, 'n3')
+  for (let round = 0; round < 2 && last.answer !== 'yes'; round++) {
+    const steps = stepsText(last.nextSteps)
+    expect(steps).toContain('Wait 4s (`worker.trim-delay-interval`) until Restate trims the logs.')
+    expect(steps).not.toContain('--trim-log')
+    expect(steps).toContain('--wait 1m')
+    await followSteps(last)
+    // A leader first trims 60 to 78 s after its election, and then every 30 to 45 s (Restate 1.8.1).
+    await delay(4_000)
+    last = await askToRemove(cluster, 'n3', '--wait', '1m')
+  }
+  expect(last).toMatchObject({ answer: 'yes', because: expect.stringMatching(/^nothing is left on /) })
   await witness.expectCallsAcrossRestart()
 })
