@@ -1,6 +1,7 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import {
+  failed,
   serveRestarts,
   startCluster,
   type LocalCluster,
@@ -107,13 +108,13 @@ const stepsWith = (kind: string, startStore: typeof startEtcd | typeof startMini
   const askToRestart = async (...args: readonly string[]): Promise<Answer> =>
     JSON.parse((await preflight(['can-i', 'restart', ...args, '-s', all(), '-o', 'json'])).stdout) as Answer
   /** Writes are withheld while a node has just started. */
-  const repair = async (): Promise<string> => {
+  const repair = async (meanwhile?: () => Promise<unknown>): Promise<string> => {
     const actions = await vi.waitFor(async () => {
       const { nextSteps } = await askToRestart('n1')
       expect(stepsText(nextSteps)).toContain('restatectl metadata')
       return nextSteps
     }, eventually)
-    await followAdvice({ actions })
+    await Promise.all([followAdvice({ actions }), meanwhile?.()])
     return stepsText(actions)
   }
 
@@ -130,7 +131,11 @@ const stepsWith = (kind: string, startStore: typeof startEtcd | typeof startMini
     })
     expect(await shown('status')).not.toMatch(/bootstrapping|never placed/)
 
-    await repair()
+    // Restate can elect a leader as soon as the key is back, and then writes it too.
+    const write = () => cluster.restatectl(['metadata', 'patch', '--key', 'pp_epoch_0', '--patch', '[]'])
+    await repair(() =>
+      expect.poll(async () => failed(await write()), { ...eventually, interval: 50 }).toBe(false),
+    )
     await using restarts = await serveRestarts(cluster)
     const rolled = await preflight(['plan', 'rolling-restart', '-s', all(), '--run', restarts.command])
     expect(rolled.exitCode, rolled.stdout).toBe(0)

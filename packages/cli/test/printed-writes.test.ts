@@ -39,7 +39,7 @@ const programs = {
     case "$* $IN_POD" in *' -s n1 ' | *' yes') ;; *) exit 2 ;; esac
     if [ "$1" = sql ]; then echo '[{"m":4}]'; exit; fi
     case "$8" in '[{'*) value=$8 ;; esac
-    [ "$5 $6" = "--version $version" ] || exit 1
+    [ "$5 $6" = "--version $version" ] && [ "$version" != "$DOWN_AT" ] || exit 1
     if [ "$2" = put ]; then read -r value || exit 1; fi
     printf '%s\\n' "$((version + 1)) $value" > store
     [ "$version" != "$OTHER_WRITER_AFTER" ] || echo "$((version + 2)) other" > store`,
@@ -107,6 +107,14 @@ describe.each([
       expect(JSON.parse(store.slice(store.indexOf(' ')))).toMatchObject(patch)
     },
   )
+
+  it.for([
+    ['goes on after a new leader has written it', { OTHER_WRITER_AFTER: '3' }, /^[1-9]\d other$/],
+    ['fails if the store stops accepting writes', { DOWN_AT: '3' }, /^3 .*, failed$/],
+  ] as const)('the repair of an epoch %s', async ([, env, result]) => {
+    const report = await judge(confirmed(clusterBuilder().set(facts.epoch, null, '0')))
+    expect(await paste(report, '0 epoch', env)).toMatch(result)
+  })
 
   it('raises the version of an epoch to the earlier one', async () => {
     const report = await judge(confirmed(stored('pp_epoch_0', 5), stored('pp_epoch_0', 8)))

@@ -75,7 +75,9 @@ export const patchEpoch = (
     `m=$(restatectl sql --json "${query}" "$@" | tr -dc 0-9)`,
     'test -n "$m"',
     `restatectl ${patchWords(key, String(version), `"${json}"`).join(' ')} "$@"`,
-    emptyPatches(key, version + 1, `$((2 * m + ${epoch + BigInt(spareVersions)}))`),
+    `n=$((2 * m + ${epoch + BigInt(spareVersions)}))`,
+    // A new leader can write one of these versions first. After any other failure, the last write fails too.
+    emptyPatches(key, version + 1, '$n', ' || test $v -lt $n'),
   )
   return write(
     `${text} The command then raises the version of ${key}, so let it run to its end:`,
@@ -163,8 +165,8 @@ const patchWords = (key: string, version: string, patch: string): readonly strin
 ]
 
 /** restatectl cannot choose a version: each write adds 1. These replace the versions from `first` to `last`. */
-const emptyPatches = (key: string, first: number, last: number | string): string =>
-  `for v in $(seq ${first} ${last}); do restatectl ${patchWords(key, '$v', '"[]"').join(' ')} "$@"; done`
+const emptyPatches = (key: string, first: number, last: number | string, onFailure = ''): string =>
+  `for v in $(seq ${first} ${last}); do restatectl ${patchWords(key, '$v', '"[]"').join(' ')} "$@"${onFailure}; done`
 
 /**
  * Stops at the first failure, which `xargs` would not. After a failed write, a higher version would hide the damage. Reports append the
