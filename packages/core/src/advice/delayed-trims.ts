@@ -40,10 +40,12 @@ export const trimsAtOnce = (step: ActionText): boolean =>
   })
 
 const leaveTrimToRestate = (step: ActionText, destinations: SnapshotDestinations): readonly ActionText[] => {
-  const wait =
+  const delay =
     destinations.kind === 'by-region'
       ? `Wait ${formatDuration(destinations.trimDelayMs)} (\`worker.trim-delay-interval\`) until Restate trims the logs. Do not trim earlier, because each snapshot must first be copied to the buckets of the other regions.`
       : 'Wait for `worker.trim-delay-interval` until Restate trims the logs. Do not trim earlier, unless all regions have the same snapshot destination.'
+  // A new replica set forgets what its members have flushed, and learns it at the next flush (`partitions/state.rs` in 1.8.1).
+  const wait = `${delay} Restate may not trim the log of an idle partition until it gets a call.`
   const draft = draftOf(step)
   const command = commandOf(draft)
   if (typeof command !== 'object' || !command.args.some(isTrimFlag)) return [wait]
