@@ -37,9 +37,8 @@ const variables: Readonly<Record<string, (node: LocalNode) => Readonly<Record<st
   }),
 }
 
-/** Without numbers, which differ between any two runs, and without the plural that depends on the number of reads. */
-const listLines = (text: string): string[] =>
-  text.replaceAll(/\d[\d.]*(?: ?m?s\b| snapshots?)?/g, '0').split('\n')
+/** Without numbers, which differ between any two runs. */
+const listLines = (text: string): string[] => text.replaceAll(/\d[\d.]*(?: ?m?s\b)?/g, '0').split('\n')
 
 // Skipped only without EARLIER_PACKAGE, which the output shows, and never with CI=true.
 describe.skipIf(lacksEarlier())('quiet runs of this build and of an earlier release', () => {
