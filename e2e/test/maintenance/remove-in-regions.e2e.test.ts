@@ -16,7 +16,7 @@ it('empties a node without a trim at once if each region has its own bucket', as
   )
   await cluster.waitUntilServing()
   const { ctl, idOf } = operatorOf(() => cluster)
-  // The nodes that take over keep an old copy, and load no snapshot later. Only then can an idle partition stay untrimmed.
+  // The nodes that take over keep an old copy, and load no snapshot later. An idle partition can then stay untrimmed.
   for (const state of ['draining', 'active']) {
     await ctl('nodes', 'set-worker-state', '--nodes', await idOf('n3'), '--worker-state', state, '--force')
     await delay(5_000)
