@@ -20,7 +20,7 @@ import { eventually } from '../../src/eventually.ts'
 import { operatorOf } from '../../src/operator.ts'
 import { type Report, stepsText } from '../../src/preflight.ts'
 import { type Answer, askToRemove, loseNodes, removeNodes, startWithCounters } from './removal.ts'
-import { createUser, restoreFeatures, startPayments, unwrap } from './restarts.ts'
+import { assignLogs, createUser, readMetadata, restoreFeatures, startPayments, unwrap } from './restarts.ts'
 
 const env = { RESTATE_METADATA_UPDATE_INTERVAL: '200ms' }
 
@@ -51,15 +51,6 @@ const expectYes = async ({ run }: User, node = 'n1'): Promise<void> => {
   const answer = await run(`can-i restart ${node} --downtime 2m --wait 2m`)
   expect(answer.exitCode, answer.stdout).toBe(0)
 }
-
-const readMetadata = async (cluster: LocalCluster, key: string): Promise<string> =>
-  (await cluster.restatectl(['metadata', 'get', '--key', key])).stdout
-
-const assignLogs = (cluster: LocalCluster, ...logs: readonly number[]) =>
-  cluster.patchMetadata(
-    'partition_table',
-    JSON.stringify(logs.map((value, index) => ({ op: 'add', path: `/partitions/${index}/1/log_id`, value }))),
-  )
 
 const joinOldNode = async () => {
   const user = await startAudited(
@@ -207,7 +198,11 @@ it('sends the reader of a partial check to a can-i that knows the history, and r
   await user.waitForCaches('partition_table')
   await expectBan(user, 'consistency/metadata-not-edited')
 
+  const id = await operatorOf(() => cluster).idOf('n3')
   await cluster.node('n3').pause()
+  // New leaders reconfigure their logs. A cache that lags behind that write would be a second reason for the ban.
+  const ledByHung = `select partition_id from partitions where leader_gen_node_id like '${id}:%'`
+  await expect.poll(() => cluster.sql(ledByHung), eventually).toEqual([])
   const partial = await user.run('check health --record --rpc-timeout 3s --settle 0 -o json')
   const hung = (JSON.parse(partial.stdout) as Report).findings.find(({ message }) => message === 'hung')
   const question = /can-i restart N\d/.exec(stepsText(hung?.actions ?? []))?.[0] ?? ''

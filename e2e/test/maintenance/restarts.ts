@@ -65,3 +65,12 @@ export const restoreFeatures = async (cluster: LocalCluster, { findings }: Repor
   const value = /it had (.*?)\./.exec(details)?.[1]?.split(/, | and /)
   await cluster.patchMetadata('nodes_config', JSON.stringify([{ op: 'add', path: '/features', value }]))
 }
+
+export const readMetadata = async (cluster: LocalCluster, key: string): Promise<string> =>
+  (await cluster.restatectl(['metadata', 'get', '--key', key])).stdout
+
+export const assignLogs = (cluster: LocalCluster, ...logs: readonly number[]) =>
+  cluster.patchMetadata(
+    'partition_table',
+    JSON.stringify(logs.map((value, index) => ({ op: 'add', path: `/partitions/${index}/1/log_id`, value }))),
+  )
