@@ -1,5 +1,6 @@
 import { type CallQuery, invokedStatuses } from '@restate-preflight/core/helpers'
 import { sqlText } from '@restate-preflight/core/host'
+import { placeColumns, selectCalls, waitsColumn } from './call-rows.ts'
 import { openStates } from './outcome-queries.ts'
 
 /** Lists the selected calls with their ages. Failing calls come from the table that the counts of findings come from. */
@@ -46,13 +47,10 @@ const suspendedSince = (asOf: CallQuery['asOf']): string =>
 
 /** Unlike `openStates`, it has suspended and scheduled calls, and no errors. */
 const allStates = (hasScheduler: boolean): string => `
-    WITH states AS (
-      SELECT id, target_service_name AS service, target_handler_name AS handler, pinned_deployment_id AS deployment, status,
-        CAST(created_at AS BIGINT) AS since, CAST(modified_at AS BIGINT) AS changed,
-        CAST(CASE WHEN scheduled_at IS NULL THEN created_at ELSE coalesce(scheduled_start_at, modified_at) END AS BIGINT) AS started,
-        ${hasScheduler ? 'last_awaiting_on_future_json IS NOT NULL' : 'false'} AS waits
-      FROM sys_invocation
-    )`
+    WITH states AS ${selectCalls(`${placeColumns}, ${timeColumns}, ${waitsColumn(hasScheduler)}`)}`
+
+const timeColumns = `CAST(created_at AS BIGINT) AS since, CAST(modified_at AS BIGINT) AS changed,
+        CAST(CASE WHEN scheduled_at IS NULL THEN created_at ELSE coalesce(scheduled_start_at, modified_at) END AS BIGINT) AS started`
 
 const failingSql = ({ statuses = invokedStatuses, withError, codes, asOf }: CallQuery): readonly string[] => [
   withError === true

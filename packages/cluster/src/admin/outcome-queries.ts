@@ -1,5 +1,6 @@
 import { sqlText } from '@restate-preflight/core/host'
 import { durationSteps } from '@restate-preflight/core/model'
+import { callStatus, joinCallTables } from './call-rows.ts'
 import { waitingColumn } from './ended-waits.ts'
 import { maxRows } from './queries.ts'
 import { quickColumn, quickCounters } from './quick-durations.ts'
@@ -186,19 +187,18 @@ const errorEventsIn = ({ sample }: CallScope, onlyOpen: boolean): string =>
     AND strpos(event_json, '"error_message"') > 0`
 
 /**
- * One row for each call, with its times in milliseconds. The view `sys_invocation` lacks the partition key, so its status is derived here.
+ * One row for each call, with its times in milliseconds.
  * Restate keeps the left side of a join in memory, and fills `scheduled_start_at` only if a query also reads `scheduled_at`.
  */
 const callsIn = (scope: CallScope, onlyOpen: boolean): string => `(
     SELECT c.id, c.partition_key, target_service_name AS service, target_service_key AS key, target_handler_name AS handler,
       pinned_deployment_id AS deployment, invoked_by, coalesce(invoked_by_service_name, invoked_by_subscription_id) AS caller, is_sampled,
-      CASE WHEN status = 'inboxed' THEN 'pending' WHEN status <> 'invoked' THEN status
-        WHEN in_flight THEN 'running' WHEN retry_count > 0 THEN 'backing-off' ELSE 'ready' END AS status,
+      ${callStatus} AS status,
       ${msOf('CASE WHEN scheduled_at IS NULL THEN created_at ELSE coalesce(scheduled_start_at, running_at, modified_at) END')} AS started,
       ${msOf('running_at')} AS running, ${msOf('coalesce(completed_at, modified_at)')} AS changed, ${msOf('completed_at')} AS ended, erred,
       completion_failure AS failure, created_at, scheduled_start_at, journal_size, retry_count, last_start_at, last_failure,
       last_failure_error_code, last_attempt_deployment_id AS attempted_on,
       ${scope.hasScheduler ? 'vqueue_id, last_awaiting_on_future_json IS NOT NULL' : "'' AS vqueue_id, false"} AS waits
     FROM (SELECT id AS erring, min(${msOf('appended_at')}) AS erred FROM ${errorEventsIn(scope, onlyOpen)} GROUP BY 1)
-    RIGHT JOIN (sys_invocation_state s RIGHT JOIN ${rowsToRead('sys_invocation_status', scope.sample, onlyOpen)} c ON c.id = s.id) ON erring = c.id
+    RIGHT JOIN (${joinCallTables(scope.sample, onlyOpen)}) ON erring = c.id
   )`

@@ -1,4 +1,5 @@
 import { roundedSeconds, sqlText } from '@restate-preflight/core/host'
+import { placeColumns, selectCalls, waitsColumn } from './call-rows.ts'
 import { waitingColumn } from './ended-waits.ts'
 import { amongOpen, type Sample } from './sample.ts'
 
@@ -12,11 +13,10 @@ export const maxRows = 50_000
 export const queries = {
   /** Only sent if calls wait for a slot. */
   stalled: (showsWaits: boolean, sample?: Sample): string => `-- restate-preflight: stalled
-    SELECT target_service_name AS service, target_handler_name AS handler, pinned_deployment_id AS deployment,
-      ${showsWaits ? 'last_awaiting_on_future_json IS NOT NULL' : 'false'} AS waits, date_trunc('second', modified_at) AS second,
-      count(*) AS count, min(id) AS example, max(modified_at) AS since, now() AS now,
-      ${waitingColumn(showsWaits ? 'last_awaiting_on_future_json IS NOT NULL' : 'false')}
-    FROM sys_invocation WHERE ${amongOpen(sample)} AND status = 'running' AND modified_at < now() - INTERVAL '1 second'
+    SELECT service, handler, deployment, waits, date_trunc('second', modified_at) AS second,
+      count(*) AS count, min(id) AS example, max(modified_at) AS since, now() AS now, ${waitingColumn('waits')}
+    FROM ${selectCalls(`${placeColumns}, modified_at, ${waitsColumn(showsWaits)}`, sample)}
+    WHERE status = 'running' AND modified_at < now() - INTERVAL '1 second'
     GROUP BY 1, 2, 3, 4, 5 ORDER BY 1, 2, 3, 4, 5 LIMIT ${maxRows + 1}`,
 
   /** Reads only the memory of the invokers. */
@@ -31,13 +31,13 @@ export const queries = {
   /** For Restate 1.6, which has no scheduler. */
   ready: `-- restate-preflight: ready
     SELECT target_service_name AS service, count(*) AS count, min(modified_at) AS since, now() AS now
-    FROM sys_invocation WHERE status = 'ready' GROUP BY 1 ORDER BY 1`,
+    FROM ${selectCalls('target_service_name, modified_at')} WHERE status = 'ready' GROUP BY 1 ORDER BY 1`,
 
   /** Partitions move to the scheduler one by one. It also delays calls on purpose, for limits that the user has set. */
   blocked: (sample?: Sample): string => `-- restate-preflight: blocked
     SELECT target_service_name AS service, count(*) AS count, min(modified_at) AS since, now() AS now
     FROM (SELECT id AS queue FROM sys_scheduler WHERE blocked_on = 'invoker-concurrency') s
-    RIGHT JOIN (SELECT * FROM sys_invocation WHERE ${amongOpen(sample)}) i ON i.vqueue_id = s.queue
+    RIGHT JOIN ${selectCalls('target_service_name, modified_at, vqueue_id', sample)} i ON i.vqueue_id = s.queue
     WHERE (vqueue_id IS NULL AND status = 'ready') OR (queue IS NOT NULL AND status IN ('ready', 'pending'))
     GROUP BY 1 ORDER BY 1`,
 
