@@ -1,4 +1,5 @@
 import { resolve } from 'node:path'
+import type { Config } from '@restate-preflight/core'
 import type { ClusterConfig } from '@restate-preflight/core/host'
 import { firstSet, said, type Layer, type Sourced, type TextReader } from './layers.ts'
 import type { LoadedConfig } from './load-config.ts'
@@ -17,6 +18,8 @@ interface AdminInput {
   readonly cluster: Layer<ClusterConfig>
   /** Whether an address was given, or the configuration has clusters. */
   readonly hasTarget: boolean
+  /** Whether the token in the environment is meant for another cluster. */
+  readonly withholdsToken: boolean
   readonly flags: SettingFlags
   readonly loaded: LoadedConfig
   readonly reader: TextReader
@@ -34,6 +37,7 @@ export const adminSettings = ({
   given,
   cluster,
   hasTarget,
+  withholdsToken,
   flags,
   loaded,
   reader,
@@ -56,11 +60,22 @@ export const adminSettings = ({
     adminTokenFile: firstSet<string | null>(
       [
         reader.flag('admin-token-file', flags['admin-token-file'], asText),
-        reader.variable(['RESTATE_PREFLIGHT_ADMIN_TOKEN_FILE'], asText),
+        withholdsToken ? undefined : reader.variable(['RESTATE_PREFLIGHT_ADMIN_TOKEN_FILE'], asText),
         said(ownFile, inCluster),
       ],
       null,
     ),
     isTarget: (given ?? adminUrl ?? ofShell) !== undefined,
   }
+}
+
+/** Whether a cluster gets the token in the environment while all clusters are read. Of several Admin URLs, only that of `owner` does. */
+export const getsSharedToken = (
+  cluster: string,
+  owner: string | undefined,
+  { clusters = {} }: Config,
+): boolean => {
+  const urls = new Set(Object.values(clusters).flatMap(({ adminUrl }) => adminUrl ?? []))
+  if (urls.size < 2) return true
+  return owner !== undefined && clusters[owner]?.adminUrl === clusters[cluster]?.adminUrl
 }

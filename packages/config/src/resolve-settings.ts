@@ -44,7 +44,7 @@ export const resolveSettings = (input: SettingsInput): Settings => {
   )
   const profile = profileOf(profileName.value, loaded.config)
   const inProfile = `profile ${profileName.value}`
-  const { usesKubernetes, ...target } = targetOf(input, reader)
+  const { usesKubernetes, withholdsToken, ...target } = targetOf(input, reader)
   const cluster = target.cluster.value
   const config = applyClusterChecks(loaded.config, cluster)
   const sections: Sections = {
@@ -91,6 +91,7 @@ export const resolveSettings = (input: SettingsInput): Settings => {
   return {
     ...Object.fromEntries(settings.map(([name, { value }]) => [name, value])),
     usesKubernetes,
+    withholdsToken,
     gate: gateOfProfile(profileName.value, config),
     isAudit: isAuditProfile(profileName.value, config),
     listedBy: { select: listedBy('select'), skip: listedBy('skip') },

@@ -9,6 +9,8 @@ import type { ValueType } from './value-types.ts'
 export interface Settings extends RowValues {
   /** Whether the nodes are found and reached through Kubernetes. */
   readonly usesKubernetes: boolean
+  /** Whether the token in the environment is meant for another cluster of the configuration. */
+  readonly withholdsToken: boolean
   /** Paths of PEM files for `adminUrl`. */
   readonly adminTls: Settings['tls']
   /** Checks that count although they match `advisory`, because the user has selected or required them by name. */
@@ -37,6 +39,8 @@ export interface SettingsInput {
   readonly config: LoadedConfig
   /** The profile from the command line. */
   readonly profile?: string | undefined
+  /** The cluster whose turn it is, if a command reads all clusters of the configuration. */
+  readonly listedCluster?: string | undefined
   /** Whether the current context of the kubeconfig is the default, instead of localhost. Default false. */
   readonly isKubectlPlugin?: boolean
 }

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import { type Config, PreflightError } from '@restate-preflight/core'
 import type { ClusterConfig } from '@restate-preflight/core/host'
-import { adminSettings } from './admin-settings.ts'
+import { adminSettings, getsSharedToken } from './admin-settings.ts'
 import { kubernetesSettings } from './kubernetes-settings.ts'
 import { asNamespace } from './namespace.ts'
 import { firstSet, type Layer, said, type TextReader, variableOf } from './layers.ts'
@@ -14,20 +14,20 @@ type TargetSettings = Pick<
   SourcedSettings,
   'cluster' | 'addresses' | 'namespace' | 'kubeContext' | 'adminUrl' | 'adminTokenFile' | 'tls'
 > &
-  Pick<Settings, 'usesKubernetes'>
+  Pick<Settings, 'usesKubernetes' | 'withholdsToken'>
 
 /**
  * The nodes to connect to. A cluster name on the command line has the same priority as an address or a namespace, and all have priority over variables. The TLS files of a cluster are only used
  * with its name or its own addresses, never with an address from another source.
  */
 export const targetOf = (
-  { flags, config: loaded, isKubectlPlugin }: SettingsInput,
+  { flags, config: loaded, listedCluster, isKubectlPlugin }: SettingsInput,
   reader: TextReader,
 ): TargetSettings => {
   const { config, file, directory } = loaded
   const address = variableOf('address')
   const addressFlag = reader.flag('address', flags.address?.join(','), asAddresses)
-  const clusterFlag = reader.flag('cluster', flags.cluster, asText)
+  const clusterFlag = reader.flag('cluster', flags.cluster ?? listedCluster, asText)
   const addressVariable = reader.variable([address], asAddresses)
   const adminFlag = reader.flag('admin-url', flags['admin-url'], asText)
   const namespaceFlag = reader.flag('namespace', flags.namespace, asNamespace)
@@ -71,10 +71,15 @@ export const targetOf = (
   const usesKubernetes =
     (kubernetes.namespace.value ?? kubernetes.kubeContext.value) !== null ||
     (isKubectlPlugin === true && !hasNodes && givenAdmin === undefined)
+  const withholdsToken =
+    flags.cluster === undefined &&
+    listedCluster !== undefined &&
+    !getsSharedToken(listedCluster, clusterVariable?.value ?? config.defaultCluster, config)
   const { isTarget, ...admin } = adminSettings({
     given: givenAdmin,
     cluster: said(cluster, inCluster),
     hasTarget: hasNodes || usesKubernetes,
+    withholdsToken,
     flags,
     loaded,
     reader,
@@ -83,6 +88,7 @@ export const targetOf = (
     ...admin,
     ...kubernetes,
     usesKubernetes,
+    withholdsToken,
     cluster: { value: name?.value ?? null, origin: name?.origin ?? 'default' },
     addresses: firstSet<readonly string[]>(
       [given, said(cluster?.addresses, inCluster)],

@@ -37,6 +37,7 @@ type ClusterSettings = Pick<Settings, 'addresses' | 'addressMap' | 'tls'> &
       | 'adminUrl'
       | 'adminTokenFile'
       | 'environment'
+      | 'withholdsToken'
       | 'origins'
     >
   > &

@@ -126,7 +126,8 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     notices: HeldNotices,
   ): Promise<void> {
     const { checkAll, configuredClusters } = await import('../check/all-clusters.ts')
-    const settingsOf = (cluster?: string) => this.settingsOfWords(loaded, { ...flags, cluster }, words)
+    const settingsOf = (listedCluster?: string) =>
+      this.settingsOfWords(loaded, { ...flags, listedCluster }, words)
     const settings = this.settingsOfWords(loaded, flags, words)
     const outputs = outputsForAll(parseOutputs(settings.output, formatNames), allClustersFormatNames)
     const prepareCluster = sharePlans(loaded, (own) => prepareForGate(loaded, own))

@@ -35,6 +35,7 @@ export default class ConfigPrint extends PreflightCommand {
       pluginDirectory: _directory,
       importDirectories: _imports,
       gate: _gate,
+      withholdsToken: _withholds,
       listedBy: _listedBy,
       clusterNames: _names,
       clusterError: _error,

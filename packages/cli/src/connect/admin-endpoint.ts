@@ -5,7 +5,7 @@ import {
   readTlsFiles,
   readTokenFile,
 } from '@restate-preflight/cluster'
-import type { Settings } from '@restate-preflight/config'
+import { formatPath, type Settings } from '@restate-preflight/config'
 import { ownShell, type TokenSource, tokenSourceOf } from './admin-token.ts'
 
 /**
@@ -20,10 +20,7 @@ export const adminEndpointOf = async (settings: Settings, url: string): Promise<
   return {
     ...address,
     token: source && (await tokenOf(source)),
-    ...(source?.from === 'cli' &&
-      source.isLogin && {
-        tokenFix: 'Your login to Restate Cloud may have expired. Run `restate cloud login`.',
-      }),
+    tokenFix: source && findTokenFix(source, settings),
     proxies:
       settings.proxy === null || address.socketPath !== undefined
         ? null
@@ -32,6 +29,15 @@ export const adminEndpointOf = async (settings: Settings, url: string): Promise<
     connectTimeoutMs: settings.connectTimeoutMs,
     timeoutMs: settings.rpcTimeoutMs,
   }
+}
+
+/** What to do if the Admin API refuses the request; undefined if the usual advice fits. */
+const findTokenFix = (source: TokenSource, { withholdsToken, cluster }: Settings): string | undefined => {
+  if (source.from === 'cli' && source.isLogin)
+    return 'Your login to Restate Cloud may have expired. Run `restate cloud login`.'
+  if (source.from !== 'none' || !withholdsToken) return undefined
+  const setting = formatPath(['clusters', cluster ?? '', 'adminTokenFile'])
+  return `Put the token of this cluster into a file, and set \`${setting}\` to its path. With several Admin URLs, a token in the environment only goes to the default or the named cluster.`
 }
 
 const tokenOf = async (source: TokenSource): Promise<string | undefined> => {

@@ -20,14 +20,15 @@ export const ownShell = (): Shell => ({ env: process.env, cwd: process.cwd() })
 
 /**
  * The token for the Admin API in the settings. One that was found from the nodes gets none. `RESTATE_AUTH_TOKEN` belongs to the URL in
- * `RESTATE_ADMIN_URL` or `RESTATE_HOST`; without these, to any URL that the user has given.
+ * `RESTATE_ADMIN_URL` or `RESTATE_HOST`; without these, to the URL of the settings, unless they withhold it.
  */
 export const tokenSourceOf = (
   {
     adminUrl = null,
     adminTokenFile = null,
     environment: named = null,
-  }: Partial<Pick<Settings, 'adminUrl' | 'adminTokenFile' | 'environment'>>,
+    withholdsToken = false,
+  }: Partial<Pick<Settings, 'adminUrl' | 'adminTokenFile' | 'environment' | 'withholdsToken'>>,
   shell: Shell,
 ): TokenSource => {
   if (adminUrl !== null && adminTokenFile !== null) return { from: 'file', file: adminTokenFile }
@@ -35,7 +36,7 @@ export const tokenSourceOf = (
     adminUrl !== null && url !== undefined && plain(url) === plain(adminUrl)
   const token = shell.env['RESTATE_AUTH_TOKEN'] ?? ''
   if (token !== '')
-    return isMeant(adminUrlIn(shell.env) ?? adminUrl ?? undefined)
+    return isMeant(adminUrlIn(shell.env) ?? (withholdsToken ? undefined : (adminUrl ?? undefined)))
       ? { from: 'variable', token }
       : { from: 'none', isAtRisk: true }
   const { stored, environment = '' } = readable(shell, named) ?? {}

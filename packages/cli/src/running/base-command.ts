@@ -23,6 +23,8 @@ type Flags = SettingFlags & {
   readonly config?: string | undefined
   readonly problems?: boolean | undefined
   readonly environment?: string | undefined
+  /** Not a flag: the cluster whose turn it is, if the command reads all clusters. */
+  readonly listedCluster?: string | undefined
 }
 
 /** The base class of all commands. */
@@ -80,6 +82,7 @@ export abstract class PreflightCommand extends Command {
       env: process.env,
       config,
       profile,
+      listedCluster: flags.listedCluster,
       isKubectlPlugin,
     }
     return { ...resolveSettings(input), environment }

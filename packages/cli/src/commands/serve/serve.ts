@@ -91,9 +91,13 @@ export default class Serve extends PreflightCommand {
         loaded,
         flags,
         hasSelection: argv.length > 0 || flags.select !== undefined,
-        settingsOf: (cluster, profile) =>
+        settingsOf: (listedCluster, profile) =>
           onChosenCluster(
-            this.settingsOfWords(loaded, { ...flags, cluster }, profile === undefined ? argv : [profile]),
+            this.settingsOfWords(
+              loaded,
+              { ...flags, listedCluster },
+              profile === undefined ? argv : [profile],
+            ),
           ),
         selection,
         history,

@@ -60,8 +60,8 @@ export default class Status extends PreflightCommand {
   override async run(): Promise<void> {
     const { flags } = await this.parse(Status)
     const loaded = await this.readConfig(flags)
-    const settingsOf = (cluster = flags.cluster) => {
-      const settings = this.settingsFrom(loaded, { ...flags, cluster })
+    const settingsOf = (listedCluster?: string) => {
+      const settings = this.settingsFrom(loaded, { ...flags, listedCluster })
       return flags.watch ? withDefaultTimeouts(settings, watchDefaults) : settings
     }
     const settings = flags.from === undefined ? await withLocalNode(settingsOf()) : settingsOf()
