@@ -218,7 +218,7 @@ describe('the HTTP client of collectors', () => {
     })
     expect(text).toContain('hunter2-token')
     const value = { text, account: 'ours', nested: [{ password: 'x', status: 200 }] }
-    expect(http.redact(value, ['account'])).toEqual({
+    expect(http.redact(value, { secrets: ['account'] })).toEqual({
       text: 'you sent ***',
       account: '***',
       nested: [{ password: '***', status: 200 }],
@@ -232,15 +232,17 @@ describe('the HTTP client of collectors', () => {
       secretExists: false,
       tokens: [{ tokenExpiresInDays: 3, tokenExpiresAt: '2026-12-24T10:00:00Z' }],
     }
-    expect(http.redact(value, [])).toEqual(value)
+    expect(http.redact(value, {})).toEqual(value)
     const counts = { expiredTokens: 3, expiredApiKeys: 1, missingSecrets: 0, byRegion: [{ tokens: 2 }] }
-    expect(http.redact(counts, [])).toEqual(counts)
-    expect(http.redact({ password: 84_930_211, passcodes: [1234] }, [])).toEqual({
+    expect(http.redact(counts, {})).toEqual(counts)
+    expect(http.redact({ password: 84_930_211, passcodes: [1234] }, {})).toEqual({
       password: '***',
       passcodes: ['***'],
     })
-    expect(http.redact(value, ['secretExists', 'tokens'])).toEqual({ secretExists: '***', tokens: '***' })
-    expect(() => http.redact({ text: 'x'.repeat(100_001) }, [])).toThrow(/more than 100000 characters/)
+    expect(http.redact(value, { secrets: ['secretExists', 'tokens'] })).toEqual({
+      secretExists: '***',
+      tokens: '***',
+    })
   })
 })
 

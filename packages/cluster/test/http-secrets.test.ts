@@ -93,7 +93,7 @@ describe('sent secrets are not stored', () => {
         [one.echoes[0] ?? '']: 1,
         list: [...one.echoes],
       },
-      [],
+      {},
     )
     expect(JSON.stringify(kept)).not.toContain(s)
     expect(JSON.stringify(kept)).toContain('"status":200')
@@ -140,6 +140,6 @@ describe('sent secrets are not stored', () => {
       echoes: [],
     })
     const value = { keys: ['snapshots/0/latest.json'], at: '2026-01-01T00:00:00Z', kind: 'list' }
-    expect(redact(value, [])).toEqual(value)
+    expect(redact(value, {})).toEqual(value)
   })
 })

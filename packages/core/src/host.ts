@@ -150,6 +150,7 @@ export {
   bodyVersionOf,
   type MetadataContent,
   type MetadataObject,
+  type PlainMetadata,
   type MetadataSummary,
   modifiedAtOf,
 } from './metadata/content.ts'
@@ -265,8 +266,12 @@ export {
   hasUnencodedPassword,
   unencodedPasswordText,
   withoutCredentials,
-} from './words/without-credentials.ts'
-export { isMasked, mask, maskAddress, maskText, maskTexts } from './secrets/mask-text.ts'
+} from './secrets/without-credentials.ts'
+export { type DeclaredFields, maskData } from './secrets/mask-data.ts'
+export { maskFlag, maskServices } from './secrets/mask-services.ts'
+export { isMasked, maskAddress, maskText, maskTexts } from './secrets/mask-text.ts'
+export { isSecretName } from './secrets/names.ts'
+export { mask } from './secrets/span.ts'
 export { instantOf, minuteOf, secondOf } from './model/instant.ts'
 export { capitalized } from './words/words.ts'
 export { whyTooOld } from './versions/too-old.ts'

@@ -36,7 +36,6 @@ export { codecName } from '@restate-preflight/core/model'
 export type { Unpack, Unpacked } from './metadata/schema-registry.ts'
 export { toCachedValue, toMetadataValue } from './metadata/metadata-value.ts'
 export type { VersionedValue } from './gen/restate/metadata.ts'
-export { redactSchemaRegistry } from './metadata/secrets.ts'
 export { envelopeFields } from './metadata/inspect.ts'
 
 export { serviceMessages } from './service-messages.ts'

@@ -2,7 +2,7 @@ import { unescape } from 'node:querystring'
 import type { HttpClient, HttpReply, HttpRequest } from '@restate-preflight/core'
 import type { Json } from '@restate-preflight/core/model'
 import { PreflightError } from '@restate-preflight/core'
-import { hasUnencodedPassword } from '@restate-preflight/core/host'
+import { type DeclaredFields, hasUnencodedPassword } from '@restate-preflight/core/host'
 import { Agent, fetch, H2CClient, Pool } from 'undici'
 import { hasWarnings, jsonOf, mayLackRows, refusalIn } from '../admin/admin-client.ts'
 import { openExchange } from '../http/exchange.ts'
@@ -33,8 +33,8 @@ export interface HttpClientOptions {
 /** The HTTP client of a collector. It remembers credentials that it sent, so that they can be removed from facts. */
 export interface OpenHttpClient extends AsyncDisposable {
   readonly client: HttpClient
-  /** Removes the named fields, the values of sent headers and credentials from a value. */
-  redact(value: Json, fields: readonly string[]): Json
+  /** Removes secret fields, the values of sent headers and credentials from a value. */
+  redact(value: Json, fields: DeclaredFields): Json
   /** The same for a text, which is also shortened. */
   redactText(text: string): string
 }

@@ -1,3 +1,5 @@
+import { isSecretName } from '@restate-preflight/core/host'
+
 /**
  * The secrets in a header: its value, and each part that a response could repeat. For `Bearer TOKEN` the token, for the Authorization
  * of AWS the access key and the signature, for `Basic …` the password.
@@ -11,10 +13,11 @@ export const secretsInHeader = (value: string): readonly string[] => [
 /** The secrets in a URL: values of parameters that are named like credentials, for example in a presigned URL. */
 export const secretsInUrl = (url: URL): readonly string[] =>
   [...url.searchParams].flatMap(([name, value]) =>
-    tellingNames.test(name) ? partsOf(value).flatMap(spellings).filter(isLong) : [],
+    isSecretParameter(name) ? partsOf(value).flatMap(spellings).filter(isLong) : [],
   )
 
-const tellingNames = /^(sig|code|key)$|signature|credential|token|secret|passw|auth|api[-_]?key/i
+/** In a query, `key` and `code` are credentials too. */
+const isSecretParameter = (name: string): boolean => /^(?:code|key)$/i.test(name) || isSecretName(name)
 
 /**
  * `Credential=KEY/DATE/REGION` contains an access key before the first slash. It is not secret on its own, but should not be shown.

@@ -21,8 +21,9 @@ export interface FactDetails<Per extends SubjectKind, F extends Facts, O extends
   /** Names of fields of the value, at any depth, that are stored as `***`. */
   readonly secrets?: readonly string[]
   /**
-   * Names of fields, at any depth, whose text contains no names, for example a state. A redacted capture keeps these fields. A value with
-   * other text is left out (RP1220), because redacted text cannot be checked.
+   * Names of fields, at any depth, whose text contains no names, for example a state. They are not masked for their name, even if it is
+   * `secret` or `auth`. A redacted capture keeps these fields. A value with other text is left out (RP1220), because redacted text cannot
+   * be checked.
    */
   readonly plain?: readonly string[]
   /** Timeout for all subjects together, in milliseconds. Default 10000, at most 60000. */

@@ -4,7 +4,15 @@ import type { Instant, Json } from '../model/index.ts'
 import { isRecord } from '../words/unknown-values.ts'
 
 /** A decoded metadata value by kind. `plain` is a value without a typed decoder, as a tree. */
-export type MetadataObject = TypedMetadata | { readonly kind: 'plain'; readonly value: Json }
+export type MetadataObject = TypedMetadata | PlainMetadata
+
+/** A value without a typed decoder. */
+export interface PlainMetadata {
+  readonly kind: 'plain'
+  readonly value: Json
+  /** The value with its secrets, for comparisons. Missing if none can be hidden. It is a function, so that no report can contain it. */
+  readonly reveal?: () => Json
+}
 
 /** The properties of a metadata value without its body. */
 export interface MetadataSummary extends Omit<MetadataDigest, 'refusal' | 'order'> {

@@ -39,6 +39,49 @@ describe('maskText', () => {
     [`POST /api/webhooks/7/${'0a'.repeat(20)}/run failed`, 'POST /api/webhooks/7/***#/run failed'],
     [`a.example/api_key/${'0a'.repeat(20)}`, 'a.example/api_key/***#'],
     ['https://a/sk_live_invented/x', 'https://a/***#/x'],
+    ['https://a/token=hunter2/v2', 'https://a/***#/v2'],
+    [`https://hooks.example/${token}.json`, 'https://hooks.example/***#'],
+    [`with url: /T0/${token} (Caused by …)`, 'with url: /T0/***# (Caused by …)'],
+    [String.raw`"https:\/\/a\/${token}\/x"`, String.raw`"https:\/\/a\/***#\/x"`],
+    ['502 for {"headers":{"X-Api-Key":["hunter2"]}}', '502 for {"headers":{"X-Api-Key":***}}'],
+    ['refused {"credentials":{"user":"app","value":"hunter2"}}', 'refused {"credentials":***}'],
+    ["no login { 'set-cookie': [ 'sid=hunter2; Path=/' ] }", "no login { 'set-cookie': *** }"],
+    ['refused, Cookie: theme=dark; sid=hunter2', 'refused, Cookie: ***'],
+    ["bad settings {'password': b'hunter2'}", "bad settings {'password': b'***'}"],
+    ['refused {"password"=>"hunter2"}', 'refused {"password"=>"***"}'],
+    ['Config { password: Some("hunter2") }', 'Config { password: *** }'],
+    ['fault in <Password>hunter2</Password>', 'fault in <Password>***</Password>'],
+    ['no mail for {"user":"app","pass":"hunter2"}', 'no mail for {"user":"app","pass":"***"}'],
+    ['DB_PASS=hunter2 is wrong', 'DB_PASS=*** is wrong'],
+    ['rejected jwt=hunter2', 'rejected jwt=***'],
+    ['masterKey: hunter2', 'masterKey: ***'],
+    [
+      String.raw`{"url":"postgres:\/\/app:hunter2@db.example\/shop"}`,
+      String.raw`{"url":"postgres:\/\/***@db.example\/shop"}`,
+    ],
+    ['cannot open app:hunter2@tcp(db.example:3306)/shop', 'cannot open ***@tcp(db.example:3306)/shop'],
+    ['Command failed: backup --password hunter2 shop', 'Command failed: backup --password *** shop'],
+    ['curl -s -u ann:hunter2 https://a/', 'curl -s -u *** https://a/'],
+    ["['http://a/','http://ann:hunter2@b/']", "['http://a/','http://***@b/']"],
+    ['invalid password: hunter', 'invalid password: ***'],
+    ['invalid password: hunter was rejected', 'invalid password: *** was rejected'],
+    ['password=h&n,t;e)r"2 refused', 'password=*** refused'],
+    ['invalid token: password="hunter 2"', 'invalid token: ***'],
+    ['http://a/?b=1,password: hunter2', 'http://a/?b=***: ***'],
+    ['Incorrect API key provided: hunter2', 'Incorrect API key provided: ***'],
+    ['X-Auth-Token: Key hunter', 'X-Auth-Token: ***'],
+    ['Authorization: Digest realm="a", response="hunter2"\nHost: a', 'Authorization: ***\nHost: a'],
+    [`API_KEY_MAPS=${token} STRIPE_KEY=tangerine42`, 'API_KEY_MAPS=*** STRIPE_KEY=***'],
+    [`invalid token ${token} for ann`, 'invalid token *** for ann'],
+    ["ALTER ROLE app PASSWORD 'hunter''2' failed", "ALTER ROLE app PASSWORD '***' failed"],
+    ['privateKey: |\n  hunter\n  2\nport: 1', 'privateKey: ***\nport: 1'],
+    ['body=%7B%22password%22%3A%22hunter2%22%7D', 'body=%7B%22password%22%3A%22***%22%7D'],
+    ['{&quot;token&quot;:&quot;hunter2&quot;}', '{&quot;token&quot;:&quot;***&quot;}'],
+    ['cut short {"token":["a","hun', 'cut short {"token":***'],
+    [String.raw`{"password":"hunter\\","token":"2"}`, '{"password":"***":"***"}'],
+    // What 0.2.0 has stored.
+    ['Cookie: ***; sid=hunter2', 'Cookie: ***'],
+    ['token: ***"hunter2")', 'token: ***")'],
   ])('hides the secret in %j', (text, expected) => {
     expect(withoutTags(maskText(text))).toBe(expected)
     expect(maskText(maskText(text))).toBe(maskText(text))
@@ -67,6 +110,31 @@ describe('maskText', () => {
     'see https://docs.restate.dev/references/errors#RT0010',
     'is 3 > 2? ask ann@example.com',
     'ASIA-PACIFIC-1',
+    'cannot fetch token: 401 Unauthorized',
+    'invalid password: too short',
+    'failed to load credentials: NoCredentialProviders: no valid providers in chain',
+    'max_tokens: 200000 > 64000',
+    'secrets-backend=vault',
+    'secretScanning: enabled',
+    'NoSuchKey: s3://invoices/2027/01/3f2b8c1e-7d4a-4e9b-a6c2-91d0e5f7b834/invoice.pdf',
+    'GET https://files.example/exports/CustomerStatement2027Q1.csv returned 403',
+    'password authentication failed for user "orders_rw"',
+    'No such customer: cus_Nf3rFeU9fNV2Hb',
+    'no route for /orders/3f2b8c1e-7d4a-4e9b-a6c2-91d0e5f7b834/items',
+    'cannot fetch token: [Errno 111] Connection refused',
+    'cannot fetch token: {"error":"invalid_grant"}',
+    'cannot refresh token: invalid_grant',
+    'cannot fetch token: https://login.example/oauth returned 503',
+    'cannot read secret: AccessDeniedException: User is not authorized',
+    'authorization: permission denied',
+    '{"password":"required","tokens":4096}',
+    'secret "shop-db-7d9f8b6c5d" not found',
+    'option --password is required',
+    'usage: login <user> <password> --token-file FILE',
+    'no mailbox mailto:ann42@example.com for user:ann@example.com',
+    'cannot pull ghcr.example/shop/auth:v1.2 or cart:2@sha256:0a0a0a',
+    'dial tcp auth:443: bypass=true, pass: 12, fail: 0',
+    'auth=oauth2 idempotencyKey=3f2b8c1e-7d4a-4e9b-a6c2-91d0e5f7b834',
   ])('keeps %j', (text) => {
     expect(maskText(text)).toBe(text)
   })
@@ -79,22 +147,47 @@ describe('maskText', () => {
     )
   })
 
+  // With more than linear time, these would take hours.
   it.each([
-    'a://',
-    'a://:',
-    'a://a:@',
-    '/',
-    ' /.',
-    'a.',
-    '/Aaa',
-    'token: a ',
-    'token=',
-    'pwd:"',
-    '?a=',
-    '?a=.',
-    'eyJ',
+    ...[
+      'a://',
+      'a://:',
+      'a://a:@',
+      ':@',
+      '/',
+      ' /.',
+      'a.',
+      '/Aaa',
+      '?',
+      '?a=',
+      '?a=.',
+      'eyJ',
+      '\\',
+      '"',
+      ')',
+      ' ',
+      'a:',
+    ],
+    ...[
+      'token: a ',
+      'token=',
+      'token',
+      'pwd:"',
+      'tokenA=[',
+      '<token>',
+      '--token ',
+      'cookie: a=',
+      'bearer ',
+      '-----BEGIN A-----',
+    ],
   ])('ends for a long text of %j', (part) => {
-    expect(maskText(part.repeat(90_000 / part.length))).not.toBe('')
+    for (const start of ['', 'x://', 'password=', 'token: ["'])
+      expect(maskText(`${start}${part.repeat(200_000 / part.length)}=`)).not.toBe('')
+  })
+
+  it('keeps a long text whole, apart from its secrets', () => {
+    const text = 'Adds an item to the cart. '.repeat(10_000)
+    expect(maskText(`${text} token=hunter2`)).toBe(`${text} token=***`)
   })
 })
 
@@ -105,6 +198,10 @@ describe('maskAddress', () => {
     expect(maskAddress(`https://cart:9080/${token}/v2`)).toBe(masked)
     expect(maskAddress(masked)).toBe(masked)
     expect(maskAddress(`https://cart:9080/${token}2/v2`)).not.toBe(masked)
+  })
+
+  it('takes no segment for a file, because each part of the address is called', () => {
+    expect(withoutTags(maskAddress(`https://cart/${token}.php`))).toBe('https://cart/***#')
   })
 })
 

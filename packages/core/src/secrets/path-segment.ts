@@ -18,7 +18,7 @@ export const maskSegment = (segment: string): string => {
 const shortCommitLength = 12
 
 /** Without those of awakeables, because such an ID is all that a caller needs to complete one. */
-const restateId = /^(?:dp|inv|sub|(?:lsn_\d+-)?snap)_1[A-Za-z\d]{21,}$/
+const restateId = /^(?:dp|inv|sub|(?:lsn_\d+-)?snap)_1[A-Za-z\d]{21,60}$/
 const uuid = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/i
 
 /** A number, a time, a full commit, or words such as `checkout`, `addItemV2` and `v2beta1`. */

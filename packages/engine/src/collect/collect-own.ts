@@ -16,6 +16,7 @@ import {
 import type { Json } from '@restate-preflight/core/model'
 import {
   type Collector,
+  type DeclaredFields,
   factOf,
   fileThatCreated,
   instantOf,
@@ -34,7 +35,7 @@ import { withDeadline } from '../with-deadline.ts'
 /** The HTTP client of one collector, as the host opens it. */
 export interface OpenedClient extends AsyncDisposable {
   readonly client: HttpClient
-  redact(value: Json, fields: readonly string[]): Json
+  redact(value: Json, fields: DeclaredFields): Json
   /** Also shortens the text. Shortening first could leave half of a secret. */
   redactText(text: string): string
 }
@@ -168,7 +169,7 @@ type ValueOrError = { readonly value: Json } | { readonly error: ErrorRecord }
 /** A copy as JSON, limited in size and without secrets. */
 const keepable = (
   value: unknown,
-  { fact: { id }, secrets }: Collector,
+  { fact: { id, plain }, secrets }: Collector,
   redact: OpenedClient['redact'],
 ): ValueOrError => {
   const refused = (reason: string): ValueOrError => ({
@@ -179,7 +180,7 @@ const keepable = (
     if (typeof text !== 'string') return refused('is not JSON')
     if (text.length > maxBytes) return refused(`has ${text.length} characters; the maximum is ${maxBytes}`)
     if (measureJson(text).depth > maxDepth) return refused(`is nested more than ${maxDepth} levels deep`)
-    return { value: redact(JSON.parse(text) as Json, secrets) }
+    return { value: redact(JSON.parse(text) as Json, { secrets, plain }) }
   } catch (error) {
     return refused(`cannot be stored: ${messageOf(error)}`)
   }

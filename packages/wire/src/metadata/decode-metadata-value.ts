@@ -1,10 +1,9 @@
-import { mayHoldSecrets } from '@restate-preflight/core/host'
+import { mask, maskData, mayHoldSecrets } from '@restate-preflight/core/host'
 import { codecName, type CodecName, type Json, type Undecoded } from '@restate-preflight/core/model'
 import { openAny, openBilrost, openFlexbuffers, type Open } from './open-value.ts'
 import { flexToJson } from './plain.ts'
 import { ruleBookMessage } from './rule-book.ts'
 import { openSchemaRegistry, type Unpack } from './schema-registry.ts'
-import { hideSecrets } from './secrets.ts'
 
 /** The value of any key as JSON, for display. */
 export interface MetadataJson {
@@ -26,8 +25,8 @@ export interface MetadataJson {
 }
 
 /**
- * Decodes the value of any metadata key. Never throws. Credentials in `schema_registry` and in unknown keys are hidden unless
- * `secrets` is `keep`. The result must then not be used in a report. A compressed `schema_registry` needs `unpack`, and only its
+ * Decodes the value of any metadata key. Never throws. Credentials and blobs in `schema_registry` and in unknown keys are hidden
+ * unless `secrets` is `keep`. The result must then not be used in a report. A compressed `schema_registry` needs `unpack`, and only its
  * version is returned.
  */
 export const decodeMetadataValue = (
@@ -51,7 +50,7 @@ export const decodeMetadataValue = (
     codecName: codec === null ? null : codecName(codec),
     bytes: bytes.length,
     body: opened.ok
-      ? { ok: true, json: flexToJson(isHiding ? hideSecrets(opened.tree) : opened.tree) }
+      ? { ok: true, json: isHiding ? maskData(flexToJson(opened.tree, () => mask)) : flexToJson(opened.tree) }
       : opened,
   }
 }

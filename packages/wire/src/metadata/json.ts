@@ -26,19 +26,6 @@ export const parseJson = (text: string): FlexValue => {
   }
 }
 
-/** Converts plain JSON to a tree; null if it is nested too deeply. */
-export const treeOf = (json: Json): { readonly value: FlexValue } | null => {
-  try {
-    return { value: tree(json, maxJsonDepth - maxTreeDepth) }
-  } catch (error) {
-    if (!(error instanceof Mismatch)) throw error
-    return null
-  }
-}
-
-/** The maximum depth of decoded flexbuffers. */
-const maxTreeDepth = 66
-
 /** A reviver that returns integers beyond 2⁵³ as bigints, based on the source text. */
 const exactNumbers = (_key: string, value: unknown, context?: { readonly source?: string }): unknown =>
   typeof value === 'number' &&

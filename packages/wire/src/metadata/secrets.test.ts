@@ -1,9 +1,9 @@
 import * as fc from 'fast-check'
+import { maskData } from '@restate-preflight/core/host'
 import type { Json } from '@restate-preflight/core/model'
 import { describe, expect, it } from 'vitest'
 import { stored, type Plain } from '../../test/stored.ts'
 import { decodeMetadataValue } from './decode-metadata-value.ts'
-import { redactSchemaRegistry } from './secrets.ts'
 
 /** A text that does not occur in a registry by chance. */
 const secret = fc.string({ unit: fc.constantFrom(...'abcXYZ0189'), minLength: 16, maxLength: 40 })
@@ -120,7 +120,7 @@ describe('secrets of the schema registry', () => {
       fc.property(tellingName, anything, plainName, (name, odd, path) => {
         const planted = `<${odd}>`
         const member = { [name]: { [path]: [planted, { [path]: planted }] } }
-        const json = redactSchemaRegistry({
+        const json = maskData({
           deployments_v2: [
             { delivery_options: { additional_headers: { [path]: planted } }, metadata: member },
           ],
@@ -147,7 +147,7 @@ describe('secrets of the schema registry', () => {
             typeof value === 'bigint' ? String(value) : value,
           ),
         ) as Json
-        expect(JSON.stringify(redactSchemaRegistry(json))).not.toContain(planted)
+        expect(JSON.stringify(maskData(json))).not.toContain(planted)
       }),
       { numRuns: 300 },
     )
@@ -156,7 +156,7 @@ describe('secrets of the schema registry', () => {
   it('are replaced without other changes, and redacting again changes nothing', () => {
     const { body } = decodeMetadataValue('schema_registry', stored(registry('token', 'Planted12345678', 'q')))
     if (!body.ok) throw new Error(body.failure.reason)
-    expect(redactSchemaRegistry(body.json)).toEqual(body.json)
+    expect(maskData(body.json)).toEqual(body.json)
     const settings = {
       documentation: 'use Authorization: ***',
       metadata: { team: 'payments', token: '***', url: 'https://***@host/x?q=***' },
@@ -200,21 +200,5 @@ describe('secrets of the schema registry', () => {
   it('do not include similar words in other keys', () => {
     const nodes = { version: 1, cluster_name: 'c', nodes: [], name_lookup: { 'token-service': 1 } }
     expect(decodeMetadataValue('nodes_config', stored(nodes)).body).toEqual({ ok: true, json: nodes })
-  })
-
-  it('are found in linear time, whatever the text', () => {
-    for (const part of [
-      'a://',
-      'eyJ',
-      'password ',
-      'bearer ',
-      '?a=',
-      '-----BEGIN A-----',
-      'secret"',
-      '"\\"',
-    ]) {
-      const text = part.repeat(90_000 / part.length)
-      expect(redactSchemaRegistry({ future: text })).toHaveProperty('future')
-    }
   })
 })

@@ -1,8 +1,15 @@
-/** An address or URL as it may be shown: without the user and the password, also if the password is a parameter. */
-export const withoutCredentials = (address: string): string =>
-  address
-    .replace(/((?:password|\bpwd)\s*=).*/is, '$1***')
-    .replace(/^([a-z][a-z0-9+.-]*:\/\/)?.*@/is, '$1***@')
+import { isSecretName } from './names.ts'
+import { mask } from './span.ts'
+
+/**
+ * An address or URL of the user as it may be shown: without the user and the password, also if the password is a parameter. The address
+ * may be malformed, so all that could belong to them is hidden.
+ */
+export const withoutCredentials = (address: string): string => {
+  const parameter = address.matchAll(/(?<![\w.-])([\w.-]+)\s*=/g).find(([, name = '']) => isSecretName(name))
+  const shown = parameter === undefined ? address : address.slice(0, parameter.index) + parameter[0] + mask
+  return shown.replace(/^([a-z][a-z0-9+.-]*:\/\/)?.*@/is, `$1${mask}@`)
+}
 
 /**
  * Whether a URL seems to have a password with `/`, `?`, `#` or `\`. `http://user:12/rest@host` is a valid URL of the host `user`, so its
