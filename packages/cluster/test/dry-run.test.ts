@@ -107,7 +107,8 @@ it.each(availableVersions())(
 
     // The manifest that this machine reads agrees with the one that Restate has stored, apart from the defaults of the server.
     if (asRegistered.kind !== 'known') return expect.unreachable(asRegistered.kind)
-    const withoutUnset = JSON.parse(JSON.stringify(asRegistered.manifest)) as object
+    // Restate adds the defaults, which also take room.
+    const withoutUnset = JSON.parse(JSON.stringify({ ...asRegistered.manifest, size: undefined })) as object
     expect(asRegistered).toMatchObject({ deployment: id, registered: withoutUnset })
     expect(asRegistered.registered.services).toMatchObject([
       {

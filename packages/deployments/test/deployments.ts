@@ -39,6 +39,7 @@ export const manifestOf = (...services: readonly ServiceContract[]): Manifest =>
   maxProtocol: 7,
   sdk: null,
   services,
+  size: { bytes: 1_000, compressedBytes: 500 },
 })
 
 /** A cluster in which these services are the latest, on `dp_1`. */

@@ -1,4 +1,3 @@
-import { maskTexts } from '@restate-preflight/core/host'
 import type { CodeOptions } from '@restate-preflight/core/model'
 
 /** The settings of a service or a handler in the Admin API. */
@@ -23,7 +22,7 @@ export interface RawOptions {
 
 type Optional<T> = T | null | undefined
 
-/** The options that are set. The Admin API writes `Kill`, and manifests write `KILL`. */
+/** The options that are set, which can contain secrets. The Admin API writes `Kill`, and manifests write `KILL`. */
 export const codeOptionsOf = ({
   documentation,
   enable_lazy_state,
@@ -38,9 +37,9 @@ export const codeOptionsOf = ({
     onMaxAttempts: (['pause', 'kill'] as const).find((one) => one === raw?.on_max_attempts?.toLowerCase()),
   })
   return onlySet({
-    documentation: maskTexts(documentation),
+    documentation,
     enableLazyState: enable_lazy_state,
-    preloadedKeys: preload === 'All' ? null : maskTexts(preload?.Partial),
+    preloadedKeys: preload === 'All' ? null : preload?.Partial,
     retryPolicy: Object.keys(policy).length === 0 ? null : policy,
   })
 }

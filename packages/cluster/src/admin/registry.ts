@@ -1,5 +1,5 @@
 import { compareText } from '@restate-preflight/core'
-import { instantOf, isRecord, mask, maskAddress, maskText } from '@restate-preflight/core/host'
+import { instantOf, isRecord, maskAddress, maskFlag, maskServices } from '@restate-preflight/core/host'
 import type { Deployment, Handler, Service, Subscription } from '@restate-preflight/core/model'
 import { base62Digits } from '../probes/invocation-id.ts'
 import { codeOptionsOf, onlySet, type RawOptions } from './code-options.ts'
@@ -66,11 +66,9 @@ export const optionsOf = (
   const flags = [
     ...(raw.http_version === 'HTTP/1.1' ? ['--use-http1.1'] : []),
     ...(token === undefined ? [] : ['--gcp-id-token']),
-    ...Object.entries(valued).flatMap(([name, value]) =>
-      value == null ? [] : `--${maskOption(name, value)}`,
-    ),
-    ...listMetadata(raw.metadata).map(([name, value]) => `--metadata=${maskOption(name, value)}`),
-  ]
+    ...Object.entries(valued).flatMap(([name, value]) => (value == null ? [] : `--${name}=${value}`)),
+    ...listMetadata(raw.metadata).map(([name, value]) => `--metadata=${name}=${value}`),
+  ].map(maskFlag)
   const headerNames = Object.keys(raw.additional_headers ?? {}).sort(compareText)
   return {
     ...(flags.length > 0 && { flags }),
@@ -79,15 +77,12 @@ export const optionsOf = (
   }
 }
 
-/** A value with credentials is hidden completely, because a part of it must not be registered again. */
-const maskOption = (name: string, value: string): string => {
-  const pair = `${name}=${value}`
-  return maskText(pair) === pair ? pair : `${name}=${mask}`
-}
-
 /** The services in the body of `GET /services`, by name. Throws a TypeError for another body. */
 export const registeredServicesIn = (body: unknown): readonly Service[] =>
-  (body as { readonly services: readonly RawService[] }).services
+  maskServices(convertServices((body as { readonly services: readonly RawService[] }).services))
+
+const convertServices = (services: readonly RawService[]): readonly Service[] =>
+  services
     .map((raw): Service => ({
       name: raw.name,
       kind: serviceKinds.get(raw.ty) ?? 'service',
@@ -119,12 +114,9 @@ export const registeredServicesIn = (body: unknown): readonly Service[] =>
     }))
     .sort(byName)
 
-/** The metadata of a service or handler in the Admin API or in a manifest, without secrets, unless it is empty. */
+/** The metadata of a service or handler in the Admin API or in a manifest, unless it is empty. It can contain secrets. */
 export const metadataOf = ({ metadata }: { readonly metadata?: unknown }): Pick<Service, 'metadata'> => {
-  const entries = listMetadata(metadata).map(([name, value]): readonly [string, string] => {
-    const isSecretName = maskText(`${name}=x`).endsWith(mask)
-    return [name, isSecretName ? mask : maskText(value)]
-  })
+  const entries = listMetadata(metadata)
   return entries.length === 0 ? {} : { metadata: Object.fromEntries(entries) }
 }
 

@@ -1,6 +1,8 @@
+import { zstdCompressSync } from 'node:zlib'
 import { compareText } from '@restate-preflight/core'
 import {
   type Manifest,
+  maskServices,
   type Registration,
   restateDurationMs,
   type Retries,
@@ -38,17 +40,28 @@ export interface RawRegistered {
 
 /** The services in the body of `GET /services`. Throws a TypeError for another body. */
 export const latestIn = (body: unknown): Registration['latest'] =>
-  (body as Pick<RawRegistered, 'services'>).services
-    .map((raw) => ({ ...contractOf(raw), deployment: raw.deployment_id }))
-    .sort(byName)
+  maskServices(
+    (body as Pick<RawRegistered, 'services'>).services
+      .map((raw) => ({ ...contractOf(raw), deployment: raw.deployment_id }))
+      .sort(byName),
+  )
 
 /** What Restate has discovered at an endpoint. Throws a TypeError for another body. */
 export const discoveredIn = (raw: RawRegistered): Manifest => ({
   minProtocol: raw.min_protocol_version,
   maxProtocol: raw.max_protocol_version,
   sdk: raw.sdk_version ?? null,
-  services: raw.services.map(contractOf).sort(byName),
+  ...measureAndMask(raw.services.map(contractOf).sort(byName)),
 })
+
+/** The services of a manifest without secrets, and the size that they have with them. */
+export const measureAndMask = (services: readonly ServiceContract[]): Pick<Manifest, 'services' | 'size'> => {
+  const stored = Buffer.from(JSON.stringify(services))
+  return {
+    services: maskServices(services),
+    size: { bytes: stored.length, compressedBytes: zstdCompressSync(stored).length },
+  }
+}
 
 const contractOf = (raw: RawService): ServiceContract => ({
   name: raw.name,

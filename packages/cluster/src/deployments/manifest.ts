@@ -12,7 +12,7 @@ import { toDotPath } from 'zod/v4/core'
 import { fitsInMemory, jsonFitsInMemory, tooLargeForMemory } from '../memory.ts'
 import { codeOptionsOf } from '../admin/code-options.ts'
 import { metadataOf } from '../admin/registry.ts'
-import { byName, handlerKindOf, retriesOf, schemaOf, serviceKindOf } from './contracts.ts'
+import { byName, handlerKindOf, measureAndMask, retriesOf, schemaOf, serviceKindOf } from './contracts.ts'
 
 /** A manifest that Restate has not checked. */
 export interface UncheckedManifest extends Manifest {
@@ -47,7 +47,7 @@ export const parseManifest = (text: string, origin: string): UncheckedManifest =
     minProtocol: data.minProtocolVersion,
     maxProtocol: data.maxProtocolVersion,
     sdk: null,
-    services: data.services.map(contractOf).sort(byName),
+    ...measureAndMask(data.services.map(contractOf).sort(byName)),
   }
 }
 

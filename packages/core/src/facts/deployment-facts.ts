@@ -56,6 +56,8 @@ export interface Manifest {
   /** Null if it is not known. */
   readonly sdk: string | null
   readonly services: readonly ServiceContract[]
+  /** About what its services take in the registry. It is measured before their texts are masked. */
+  readonly size: { readonly bytes: number; readonly compressedBytes: number }
   /** Why Restate would refuse it, as clauses. Missing if there is no reason. */
   readonly refusals?: readonly string[]
 }

@@ -16,10 +16,7 @@ const withRegistry = (bytes: number, store = 'replicated') =>
 const withLargeManifest = (codec: number) =>
   registering({
     kind: 'new',
-    manifest: manifestOf(
-      cart(),
-      ...Array.from({ length: 500 }, (_, index) => ({ ...cart(), name: `Cart${index}` })),
-    ),
+    manifest: { ...manifestOf(cart()), size: { bytes: 250_000, compressedBytes: 2_000 } },
   })
     .set(facts.stored, { ...digest, bytes: 1_560_000, codec }, 'schema_registry')
     .set(

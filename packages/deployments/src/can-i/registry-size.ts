@@ -1,4 +1,3 @@
-import { zstdCompressSync } from 'node:zlib'
 import { facts, preflight, valueOf } from '@restate-preflight/core'
 import { bytesText, valueLimitIn } from '@restate-preflight/core/helpers'
 import { codecs } from '@restate-preflight/core/model'
@@ -15,8 +14,8 @@ export const registryFull = ({ snapshot, manifest, known }: RegisterSituation): 
   const { bytes, codec } = valueOf(snapshot, facts.stored, 'schema_registry') ?? {}
   const limit = valueLimitIn(snapshot)
   if (bytes === undefined || limit === null || manifest === undefined || known !== undefined) return []
-  const text = JSON.stringify(manifest)
-  const added = (codec === codecs.zstdBilrost ? zstdCompressSync(text) : text).length + overheadBytes
+  const { size } = manifest
+  const added = (codec === codecs.zstdBilrost ? size.compressedBytes : size.bytes) + overheadBytes
   const [store, usable] =
     limit.source === 'restate' ? ['Restate', Math.floor(usableShare * limit.bytes)] : ['etcd', limit.bytes]
   if (bytes + added < usable) return []
