@@ -1,8 +1,9 @@
 import { isCachedKey } from '@restate-preflight/core/helpers'
-import { codecs, type Decoded, parseEpochKey } from '@restate-preflight/core/model'
+import { codecs, type Json, parseEpochKey } from '@restate-preflight/core/model'
 import {
   bodyVersionOf,
   type MetadataContent,
+  mayHoldSecrets,
   type MetadataObject,
   modifiedAtOf,
 } from '@restate-preflight/core/host'
@@ -80,8 +81,18 @@ const named = <T>(
 /** No digest, because there is nothing to compare it with. */
 const plain = (key: string, bytes: Uint8Array, secrets: Secrets): DecodedValue<MetadataObject> => {
   const { codec, body } = decodeMetadataValue(key, bytes, { secrets, fitsInMemory })
-  const decoded: Decoded<MetadataObject> = body.ok
-    ? { ok: true, value: { kind: 'plain', value: body.json }, unknownFields: [], digest: '' }
-    : body
-  return { codec, bytes: bytes.length, body: decoded }
+  if (!body.ok) return { codec, bytes: bytes.length, body }
+  let whole: Json | undefined
+  const reveal = (): Json => (whole ??= decodeWhole(key, bytes))
+  const value: MetadataObject = {
+    kind: 'plain',
+    value: body.json,
+    ...(secrets === 'hide' && mayHoldSecrets(key) && { reveal }),
+  }
+  return { codec, bytes: bytes.length, body: { ok: true, value, unknownFields: [], digest: '' } }
+}
+
+const decodeWhole = (key: string, bytes: Uint8Array): Json => {
+  const { body } = decodeMetadataValue(key, bytes, { secrets: 'keep' })
+  return body.ok ? body.json : null
 }

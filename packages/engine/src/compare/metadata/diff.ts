@@ -75,7 +75,7 @@ export const diffObjects = (
     return diffLogs(key, before.value, after.value, nameOf)
   if (before.kind === 'epoch' && after.kind === before.kind)
     return diffEpoch(key, parseEpochKey(key) ?? key, before.value, after.value, nameOf)
-  if (before.kind === 'plain' && after.kind === before.kind) return diffPlain(key, before.value, after.value)
+  if (before.kind === 'plain' && after.kind === before.kind) return diffPlain(key, before, after)
   return changesOf(key, { kind: 'metadata-key', id: key }, [['kind', before.kind, after.kind]])
 }
 
