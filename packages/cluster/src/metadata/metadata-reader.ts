@@ -13,7 +13,7 @@ import { membersOf, type SnapshotMember } from '../collect/members.ts'
 import type { AllCollected } from '../collect/admin-readers.ts'
 import type { Contact, Route } from '../collect/contact.ts'
 import { readCached } from '../collect/read-cached.ts'
-import { mostTelling, readThroughAny } from '../collect/read-through-any.ts'
+import { mostTelling, readThroughAny, type StoreRead } from '../collect/read-through-any.ts'
 import { readStored, readVersion, routesAmong } from '../collect/routes.ts'
 import { createMeter } from '../transport/meter.ts'
 import type { Reply } from '../transport/reply.ts'
@@ -36,6 +36,8 @@ export interface MetadataRequest {
   readonly at: MetadataAt
   /** The key of a node; null for any node that can answer. */
   readonly node: string | null
+  /** How long the store may take to answer through any node. The transfer of `schema_registry` may take longer. Default: no limit of its own. */
+  readonly patienceMs?: number
 }
 
 /** The nodes at one moment, and functions to read metadata through them. */
@@ -73,13 +75,30 @@ export const readerOf = (
   const contacts = new Map(members.map(({ entry, contact }) => [entry.key, contact] as const))
   const nodeOfRoute = ({ contact }: Route) => nodes.find(({ key }) => key === keyOf(contact)) ?? null
 
-  const throughAny = async (key: string) => {
+  const race = <T>(ask: (route: Route, context: CallContext) => Promise<Reply<T>>, patienceMs?: number) => {
     const { proxies } = routesAmong(own, false)
-    const found = await readThroughAny<VersionedValue | undefined>(
-      async (tried) => (signal.aborted ? null : (proxies.find((route) => !tried.has(route)) ?? null)),
-      (route) => readFromCluster(route, key, call),
-      { now, signal },
+    const ending =
+      patienceMs === undefined ? signal : AbortSignal.any([signal, AbortSignal.timeout(patienceMs)])
+    return readThroughAny<T>(
+      async (tried) => (ending.aborted ? null : (proxies.find((route) => !tried.has(route)) ?? null)),
+      (route) => ask(route, { signal: ending, meter }),
+      { now, signal: ending },
     )
+  }
+  /** A slow transfer looks like a node that hangs. So the nodes race for the version of the registry, and only the winner sends the value. */
+  const findValue = async (
+    key: string,
+    patienceMs?: number,
+  ): Promise<StoreRead<VersionedValue | undefined>> => {
+    if (key === 'schema_registry') {
+      const { reply, via } = await race((route, context) => readVersion(route, key, context), patienceMs)
+      if (!reply.ok) return { reply, via }
+      if (reply.value !== null && via !== null) return { reply: await readFromCluster(via, key, call), via }
+    }
+    return race((route, context) => readFromCluster(route, key, context), patienceMs)
+  }
+  const throughAny = async (key: string, patienceMs?: number) => {
+    const found = await findValue(key, patienceMs)
     // The error of the node is more informative than the failed read.
     if (found.via === null && silence !== null) return unread({ key, at: 'linearizable' }, null, silence)
     return readOf(
@@ -134,7 +153,7 @@ export const readerOf = (
       const named = request.node ?? (at === 'cached' ? firstAnswering(nodes) : null)
       if (named === null) {
         if (at === 'cached') return unread({ key, at }, null, silence ?? undefined)
-        return at === 'leader' ? throughLeader(key) : throughAny(key)
+        return at === 'leader' ? throughLeader(key) : throughAny(key, request.patienceMs)
       }
       const node = nodes.find((one) => one.key === named)
       const contact = contacts.get(named)

@@ -17,7 +17,7 @@ import type { ReporterOptions } from '../reporter.ts'
 /** A key for people: its source and properties, then its body. */
 export const metadataGetPretty = (original: MetadataGetReport, options: ReporterOptions = {}): string => {
   const page = pageOf(options)
-  const report = printable(original)
+  const report = printable({ ...original, value: null })
   const { error, summary } = report
   return joinBlocks([
     [...readingLines(page, report.reading), ...(summary === null ? [] : summaryLines(page, summary))],

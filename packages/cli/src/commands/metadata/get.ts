@@ -1,4 +1,3 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import {
   decodeMetadataValue,
   type Cluster,
@@ -26,6 +25,8 @@ export interface GetResult {
   readonly read: MetadataRead
 }
 
+type PresentRead = Extract<MetadataRead, { status: 'present' }>
+
 /** Reads one key through a given address or, if that is not enough, through a discovered node. */
 export const readOne = async (
   cluster: Cluster,
@@ -34,20 +35,15 @@ export const readOne = async (
 ): Promise<GetResult> => {
   if (node === undefined && at !== 'leader') {
     const reader = await cluster.discover({ nearest: true, signal })
-    const reading = reader.read({ key, at, node: null })
-    const read = await Promise.race([
-      reading,
-      delay(patienceMs, undefined, { signal, ref: false }).catch(() => undefined),
-    ])
-    if (read !== undefined && read.status !== 'unread') return { reader, read }
-    if (signal.aborted) return { reader, read: await reading }
+    const read = await reader.read({ key, at, node: null, patienceMs })
+    if (read.status !== 'unread' || signal.aborted) return { reader, read }
   }
   const reader = await cluster.discover({ signal })
   const named = node === undefined ? null : (nodeNamed(reader, node)?.key ?? null)
   return { reader, read: await reader.read({ key, at, node: named }) }
 }
 
-/** If a node takes longer, it may be waiting for a leader. Other nodes are then searched in parallel. */
+/** If a node takes longer, it may be waiting for a leader. The read is then canceled, and other nodes are searched. */
 const patienceMs = 1_500
 
 /** The report of a read. */
@@ -74,7 +70,7 @@ export const getReport = ({ reader, read }: GetResult, { key, redact }: GetReque
         ...nothing,
         summary: summaryOf(content),
         redacted: hasBody && redact && mayHoldSecrets(key),
-        value: hasBody ? bodyOf(key, raw, redact) : null,
+        value: hasBody ? selectBody(key, read, redact) : null,
         dump: isDumped ? dumpLines(raw, dumpedBytes) : [],
         error: problemOf(read, reader),
       }
@@ -98,8 +94,10 @@ export const documentOf = (key: string, raw: Uint8Array): string => {
 
 const dumpedBytes = 256
 
-const bodyOf = (key: string, raw: Uint8Array, redact: boolean): Json => {
-  const { body } = decodeMetadataValue(key, raw, { secrets: redact ? 'hide' : 'keep' })
+/** A plain value is already decoded, which takes seconds for a large registry. */
+const selectBody = (key: string, { content: { object }, raw }: PresentRead, redact: boolean): Json => {
+  if (object?.kind === 'plain') return redact ? object.value : (object.reveal?.() ?? object.value)
+  const { body } = decodeMetadataValue(key, raw)
   return body.ok ? body.json : null
 }
 
@@ -110,10 +108,7 @@ export const summaryOf = ({
 }: MetadataSummary & { readonly object: unknown }): MetadataSummary => summary
 
 /** The problem of a value that exists but cannot be used. */
-const problemOf = (
-  { reading, content }: Extract<MetadataRead, { status: 'present' }>,
-  reader: MetadataReader,
-): ErrorRecord | null => {
+const problemOf = ({ reading, content }: PresentRead, reader: MetadataReader): ErrorRecord | null => {
   const { failure, version } = content
   if (failure !== null) return undecodableKey(reading.key, failure)
   if (content.notUnpacked === 'too-large') return errorRecord('RP5010', { target: reading.key })

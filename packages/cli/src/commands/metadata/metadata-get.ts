@@ -118,19 +118,21 @@ Exit codes: 0 the key exists and can be decoded, 1 the key does not exist or can
       return
     }
     const result = await readOne(cluster, request, signal)
-    const report = run.completed(getReport(result, request))
+    const found = getReport(result, request)
+    // The value has no advice, and can be large.
+    const report = { ...run.completed({ ...found, value: null }), value: found.value }
     process.exitCode = interruptedOr(signal, getExitCode(report))
     const { dumpLines } = await import('./dump.ts')
     const { width, color } = run.streams.stdout
     const raw = result.read.status === 'present' ? result.read.raw : null
     for (const { format, file, mode } of outputs) {
-      const pretty = metadataGetPretty(report, { width, color: color && file === null })
+      const pretty = (): string => metadataGetPretty(report, { width, color: color && file === null })
       if (format === 'json') writeOutput(json(report), file, mode)
-      else if (format === 'pretty') writeOutput(pretty, file, mode)
+      else if (format === 'pretty') writeOutput(pretty(), file, mode)
       else if (format === 'restatectl' && raw !== null && report.error === null)
         writeOutput(documentOf(args.key, raw), file, mode)
       // There is no value to print. The reason is written to stderr, so that it does not end up in a pipe.
-      else if (raw === null || format === 'restatectl') process.stderr.write(pretty)
+      else if (raw === null || format === 'restatectl') process.stderr.write(pretty())
       else writeOutput(format === 'raw' ? raw : `${dumpLines(raw).join('\n')}\n`, file, mode)
     }
   }
