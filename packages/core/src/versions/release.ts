@@ -25,6 +25,8 @@ export interface Release {
   readonly changes?: readonly string[]
   /** The calls whose journals earlier patch releases break, so that unchanged code fails with RT0016. */
   readonly fixesMismatchOf?: string
+  /** Whether it has the fix for `Migration.crashesOnDelayedSends`. No release has it yet. */
+  readonly fixesDelayedSends?: true
   readonly adds?: readonly Ability[]
 }
 
@@ -50,6 +52,8 @@ export interface Migration {
   /** Above this number of calls in a partition, Restate recommends `shortcut`. */
   readonly manyCalls: number
   readonly shortcut: string
+  /** A delayed send that arrives while a node takes over a partition can start twice. All replicas then crash, also after a restart. */
+  readonly crashesOnDelayedSends?: true
 }
 
 /** What a downgrade needs. */
@@ -64,10 +68,14 @@ export interface WayBack {
 
 /** What restate-preflight relies on, and older versions lack. */
 export type Ability =
+  /** The CLI has profiles, does not combine them with variables, and reads no `.env` file. */
+  | 'cli-profiles'
   /** `nodes_config` has features, and partitions report theirs. Older servers drop them. */
   | 'cluster-features'
   /** The errors of calls show that a deployment has refused the connection. */
   | 'connection-errors'
+  /** A snapshot destination alone has a schedule, and an interval of zero turns it off. */
+  | 'default-snapshots'
   /** A manifest may have `eagerStateKeysWhitelist`. */
   | 'eager-state-keys'
   /** A new deployment may remove a handler without `--breaking`. */

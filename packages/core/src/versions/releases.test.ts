@@ -37,5 +37,9 @@ it.each([
 })
 
 it('passes the rows after the start of an upgrade, up to its target', () => {
-  expect(releasesBetween('1.7.12', '1.8.0').map(({ version }) => version)).toEqual(['1.7.13', '1.8.0'])
+  expect(releasesBetween('1.7.12', '1.8.0').map(({ version }) => version)).toEqual([
+    '1.7.13',
+    '1.7.14',
+    '1.8.0',
+  ])
 })

@@ -106,8 +106,15 @@ export const releases: readonly Release[] = [
   { version: '1.7.12', source: notes('1.7.12'), isTested: true },
   { version: '1.7.13', source: notes('1.7.13') },
   {
+    version: '1.7.14',
+    source: notes('1.7.14'),
+    changes: [
+      'Restate rejects certificates that were issued through the compromised intermediates of emSign.',
+    ],
+  },
+  {
     version: '1.8.0',
-    source: `${notes('1.8.0')}, the table config of 1.7.12 and 1.8.1`,
+    source: `${notes('1.8.0')}, the table config of 1.7.12 and 1.8.1, commit 4db7345de`,
     reachedFrom: '1.7.3',
     endsProtocol: 3,
     settings: [
@@ -144,6 +151,7 @@ export const releases: readonly Release[] = [
       manyCalls: 10_000_000,
       shortcut:
         'To shorten the pause, first restart all nodes with 1.7.11 or later, experimental-enable-vqueues and experimental-enable-vqueues-migration-skip-completed. Upgrade when most completed calls have expired.',
+      crashesOnDelayedSends: true,
     },
     wayBack: {
       version: '1.7.3',
@@ -163,4 +171,37 @@ export const releases: readonly Release[] = [
     adds: ['eager-state-keys', 'queue-counters', 'reported-waits', 'strict-patterns'],
   },
   { version: '1.8.1', source: notes('1.8.1'), isTested: true, features: ['preflight_signal_recording'] },
+  {
+    version: '1.8.2',
+    source: `${notes('1.8.2')}, crates/types/src/config, crates/types/src/partitions/features.rs, cli/src/cli_env.rs`,
+    settings: [
+      { kind: 'new-default', name: 'networking.disable-compression', before: 'false', after: 'true' },
+      ...replaced({
+        'bifrost.replicated-loglet.log-server-rpc-timeout': 'bifrost.replicated-loglet.rpc-timeout',
+        'worker.cleanup-max-in-flight-purges': 'worker.self-proposer-congestion-control.background-share',
+      }),
+      ...dropped('log-server.always-commit-in-background', 'log-server.incoming-network-queue-length'),
+    ],
+    features: [
+      'byte_offsets',
+      'evenly-spaced-service-buckets',
+      'invocation_status_output_blob',
+      'journal_v1_retired',
+      'vq_lifecycle_refined',
+    ],
+    oneWaySettings: ['experimental-enable-indexes', 'experimental-enable-protocol-v8'],
+    changes: [
+      'The server does not start with --metadata-store-address, or with an invalid advertised address or host.',
+      'Until all nodes are upgraded, `restate invocations` and queries for sys_invocation.status can fail.',
+      'A snapshot destination without an interval means a snapshot after 1h and 100,000 records. snapshot-interval = "0" keeps snapshots manual.',
+      'Replicas stay on a node that is down for 5m, and leaders only return to it once it has caught up.',
+      'Restate runs 16 calls on each connection to a service instead of 128, and replaces connections every 5m.',
+      'Calls that only wait are suspended if other calls need their slots.',
+      'A message above the size limit pauses its call after the first attempt.',
+      'Traffic between nodes is not compressed, unless networking.disable-compression is false.',
+      'The column status of sys_vqueues has other values, and some metrics of RocksDB are removed or have other labels.',
+      "Restate's CLI reads no .env file, and does not combine variables such as RESTATE_AUTH_TOKEN with a profile.",
+    ],
+    adds: ['cli-profiles', 'default-snapshots'],
+  },
 ]

@@ -1,5 +1,5 @@
 import { counted, facts, list, nodeKey, valueOf } from '@restate-preflight/core'
-import { isBefore, minorOf } from '@restate-preflight/core/helpers'
+import { isBefore } from '@restate-preflight/core/helpers'
 import { listNodes, type Release, type SettingChange } from '@restate-preflight/core/host'
 import type { Modelled } from '../question/situation.ts'
 
@@ -8,7 +8,7 @@ export const settingNotes = (situation: Modelled, release: Release): readonly st
   const { parts, snapshot } = situation
   const changes = (release.settings ?? []).filter(({ kind }) => kind !== 'new-default')
   if (changes.length === 0) return []
-  const minor = minorOf(release.version)
+  const minor = release.version.replace(/\.0$/, '')
   const older = parts.configuration.nodes
     .filter(({ binaryVersion }) => isBefore(binaryVersion, release.version))
     .map(({ id }): Node => ({ id, values: valueOf(snapshot, facts.settings, nodeKey(id)) }))

@@ -91,9 +91,9 @@ describe('the way to a version', () => {
   })
 
   it.each([
-    ['1.8.1', '1.9.0', '1.8.1'],
-    ['1.8.1', '1.8.2', '1.8.1'],
-    ['1.7.12', '1.7.14', '1.7.13'],
+    ['1.8.1', '1.9.0', '1.8.2'],
+    ['1.8.1', '1.8.3', '1.8.2'],
+    ['1.7.12', '1.7.15', '1.7.14'],
   ])('from %s to %s is not in the table', (from, to, known) => {
     const { answer, because, notes } = ask(withVersions(from), to)
     expect([answer, because]).toEqual(['yes', expect.stringContaining(`but ${to} was not judged`)])

@@ -11,17 +11,17 @@ describe('queries', () => {
       tails:
         "select loglet_id, plain_node_id, arrow_cast(staging_local_tail, 'Utf8') as tail, arrow_cast(known_global_tail, 'Utf8') as global_tail, arrow_cast(is_sealed, 'Utf8') as sealed, arrow_cast(to_unixtime(now()) - to_unixtime(last_request_at), 'Utf8') as silent_seconds from loglet_workers where is_active",
       config:
-        "select plain_node_id, key, value from config where key in ('auto-provision', 'base-dir', 'bifrost.default-provider', " +
-        "'bifrost.record-size-limit', 'bifrost.replicated-loglet.sequencer-inactivity-timeout', " +
+        "select plain_node_id, key, value from config where key in ('admin.leader-handover-policy', 'admin.reconfiguration-grace-period', 'auto-provision', 'base-dir', 'bifrost.default-provider', " +
+        "'bifrost.record-size-limit', 'bifrost.replicated-loglet.log-server-rpc-timeout', 'bifrost.replicated-loglet.sequencer-inactivity-timeout', " +
         "'cluster-name', 'default-num-partitions', 'default-replication', " +
-        "'experimental-enable-invoker-yield', 'experimental-enable-kafka-scope', " +
+        "'experimental-enable-indexes', 'experimental-enable-invoker-yield', 'experimental-enable-kafka-scope', " +
         "'experimental-enable-migrate-scoped-tables', 'experimental-enable-protocol-v7', " +
-        "'experimental-enable-schema-bilrost-encoding', 'experimental-enable-scoped-promise-table-migration', " +
+        "'experimental-enable-protocol-v8', 'experimental-enable-schema-bilrost-encoding', 'experimental-enable-scoped-promise-table-migration', " +
         "'experimental-enable-scoped-state-table-migration', 'experimental-enable-scoped-virtual-objects', " +
         "'experimental-enable-unique-random-seeds', 'experimental-enable-vqueue-obsolete-cleanup', 'experimental-enable-vqueues', " +
         "'experimental-enable-vqueues-migration-skip-completed', 'gossip-failure-threshold', " +
         "'gossip-loneliness-threshold', 'gossip-suspect-interval', 'gossip-tick-interval', " +
-        "'gossip-time-skew-threshold', 'ingress.request-size-limit', 'metadata-client.addresses', 'metadata-client.message-size-limit', 'metadata-client.path', 'metadata-client.type', " +
+        "'gossip-time-skew-threshold', 'ingress.request-size-limit', 'log-server.always-commit-in-background', 'log-server.incoming-network-queue-length', 'metadata-client.addresses', 'metadata-client.message-size-limit', 'metadata-client.path', 'metadata-client.type', " +
         "'metadata-server.raft-election-tick', 'metadata-server.raft-tick-interval', 'metadata-update-interval', " +
         "'networking.connect-retry-policy.factor', 'networking.connect-retry-policy.initial-interval', " +
         "'networking.connect-retry-policy.interval', 'networking.connect-retry-policy.max-attempts', " +
@@ -29,7 +29,7 @@ describe('queries', () => {
         "'networking.connect-timeout', 'networking.data-stream-window-size', 'networking.disable-compression', " +
         "'networking.fabric-memory-limit', 'networking.handshake-timeout', 'networking.http2-adaptive-window', " +
         "'networking.http2-keep-alive-interval', 'networking.http2-keep-alive-timeout', " +
-        "'networking.message-size-limit', 'process-total-memory-size', 'rocksdb-total-memory-size', 'tls.mode', 'tracing-filter', 'tracing-json-path', 'tracing-runtime-endpoint', 'worker.durability-mode', 'worker.invoker.concurrent-invocations-limit', 'worker.invoker.http-proxy', 'worker.invoker.in-memory-queue-length-limit', 'worker.invoker.tmp-dir', 'worker.snapshots.destination', " +
+        "'networking.message-size-limit', 'process-total-memory-size', 'rocksdb-total-memory-size', 'tls.mode', 'tracing-filter', 'tracing-json-path', 'tracing-runtime-endpoint', 'worker.cleanup-max-in-flight-purges', 'worker.durability-mode', 'worker.invoker.concurrent-invocations-limit', 'worker.invoker.http-proxy', 'worker.invoker.in-memory-queue-length-limit', 'worker.invoker.tmp-dir', 'worker.snapshots.destination', " +
         "'worker.snapshots.num-retained', 'worker.snapshots.snapshot-interval', " +
         "'worker.snapshots.snapshot-interval-num-records', 'worker.trim-delay-interval', 'worker.use-multi-db-layout')",
     })

@@ -128,7 +128,7 @@ const concernedBy = (name: SettingName): readonly string[] => {
   if (name.startsWith('experimental-')) return ['http-ingress', 'worker']
   // Only the node that provisions the cluster reads these, so Restate's layout for Fargate sets them on the admins alone.
   if (/^(?:bifrost\.)?default-/.test(name)) return ['admin']
-  const role = /^(worker|metadata-server)\./.exec(name)?.[1]
+  const role = /^(admin|worker|metadata-server)\./.exec(name)?.[1]
   return role === undefined ? [] : [role]
 }
 

@@ -29,6 +29,14 @@ export const settingSeverities: { readonly [Name in SettingName]: Severity | nul
   'worker.trim-delay-interval': null,
   // Only used when a node is created.
   'worker.use-multi-db-layout': null,
+  // They tune one node, and have no effect since 1.8.2.
+  'bifrost.replicated-loglet.log-server-rpc-timeout': null,
+  'log-server.always-commit-in-background': null,
+  'log-server.incoming-network-queue-length': null,
+  'worker.cleanup-max-in-flight-purges': null,
+  // The values of the admin node that controls the cluster count.
+  'admin.leader-handover-policy': 'low',
+  'admin.reconfiguration-grace-period': 'low',
   // Only used when a cluster is provisioned.
   'bifrost.default-provider': 'low',
   'default-num-partitions': 'low',
@@ -56,10 +64,12 @@ export const settingSeverities: { readonly [Name in SettingName]: Severity | nul
   'cluster-name': 'medium',
   'metadata-client.message-size-limit': 'medium',
   // The result of an invocation depends on the node that accepts it or leads its partition.
+  'experimental-enable-indexes': 'medium',
   'experimental-enable-invoker-yield': 'medium',
   'experimental-enable-kafka-scope': 'medium',
   'experimental-enable-migrate-scoped-tables': 'medium',
   'experimental-enable-protocol-v7': 'medium',
+  'experimental-enable-protocol-v8': 'medium',
   'experimental-enable-scoped-promise-table-migration': 'medium',
   'experimental-enable-scoped-state-table-migration': 'medium',
   'experimental-enable-scoped-virtual-objects': 'medium',
