@@ -1,7 +1,7 @@
 import { periodText } from '@restate-preflight/core/helpers'
 import type { ReplicaView } from '@restate-preflight/core/model'
 import { isLed } from '../../led-partitions.ts'
-import type { SnapshotSchedule } from './schedule.ts'
+import type { SnapshotSchedule } from '../../snapshot-schedule.ts'
 
 /** A new leader starts counting again, and at most four snapshots are taken at a time. */
 const tolerated = { intervals: 3, seconds: 300 }

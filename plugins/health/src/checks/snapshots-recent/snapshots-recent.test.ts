@@ -54,8 +54,22 @@ const failing = [
   { message: 'overdue', targets: ['N1'], data: { lag: 'n1 (N1) keeps failing to upload its snapshots' } },
 ] as const
 
+const byDefault = (ageSeconds: number, lastAppliedLsn: string): ClusterBuilder =>
+  withAge(
+    ageSeconds,
+    withSnapshots(clusterBuilder({ nodes: 1, version: '1.8.2' }), {}, archived('40', lastAppliedLsn)),
+  )
+
 checkTester(snapshotsRecent, {
   passes: [
+    {
+      name: 'old snapshots of quiet partitions under the default schedule',
+      snapshot: byDefault(500_000, '90000'),
+    },
+    {
+      name: 'recent snapshots of busy partitions under the default schedule',
+      snapshot: byDefault(4_000, '900000'),
+    },
     { name: 'uploads that failed long ago', snapshot: withUploads([9, 250], [9, 250]) },
     { name: 'uploads that succeed again', snapshot: withUploads([4, 240], [4, 250], [5, 251]) },
     { name: 'one failure long after an incident', snapshot: withUploads([9, 250], [9, 251], [10, 251]) },
@@ -104,6 +118,11 @@ checkTester(snapshotsRecent, {
     },
   ],
   finds: [
+    {
+      name: 'old snapshots of busy partitions under the default schedule',
+      snapshot: byDefault(500_000, '900000'),
+      findings: [{ message: 'overdue', targets: ['N1'] }],
+    },
     {
       name: 'the rare attempts of one partition',
       snapshot: withUploads([4, 7], [4, 7], [4, 8]),

@@ -2,8 +2,8 @@ import { defineCheck, facts, freshness, restatectl } from '@restate-preflight/co
 import { failedUploadsOf, hasAbility } from '@restate-preflight/core/helpers'
 import { partitionsOfWorker } from '../../led-partitions.ts'
 import { answeredValue } from '../../silence.ts'
+import { findSnapshotSchedule } from '../../snapshot-schedule.ts'
 import { findLag } from './lag.ts'
-import { snapshotScheduleOf } from './schedule.ts'
 
 /** Separate from `snapshots-taken`, because the uploads and the age of snapshots are only in the metrics, which are large. */
 export const snapshotsRecent = defineCheck({
@@ -62,7 +62,7 @@ export const snapshotsRecent = defineCheck({
     if (!hasAbility(version, 'snapshot-age')) return unlessCounted('the node has uploaded no snapshot')
     const { settings } = facts
     if ((settings['worker.snapshots.destination'] ?? null) === null) return
-    const schedule = snapshotScheduleOf(settings)
+    const schedule = findSnapshotSchedule(node, settings, facts.register)
     if (schedule === null)
       return notApplicable('it takes no snapshots on its own: see health/snapshots-taken')
     if (schedule === undefined) return unknown(`the snapshot interval of ${nameOf(node)} cannot be read`)

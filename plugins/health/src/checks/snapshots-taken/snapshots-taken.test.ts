@@ -16,8 +16,19 @@ const trimming = (settings: NodeSettings): NodeSettings => ({
 /** N1 leads partitions 0 and 3. Its followers do not know the snapshots. */
 const archived = (archivedLsn: ReplicaView['archivedLsn']) => ({ leader: { archivedLsn } })
 
+const with182 = () => clusterBuilder({ nodes: 1, version: '1.8.2' })
+const manual: NodeSettings = { 'worker.snapshots.snapshot-interval': '0s' }
+
 checkTester(snapshotsTaken, {
   passes: [
+    {
+      name: 'the default schedule of 1.8.2 before its first snapshot',
+      snapshot: withSnapshots(with182(), {}, archived('0')),
+    },
+    {
+      name: 'snapshots that are manual on 1.8.2, if there are some',
+      snapshot: withSnapshots(with182(), manual, archived('40')),
+    },
     {
       name: 'a leader that is still catching up with the latest snapshot',
       snapshot: withSnapshots(clusterBuilder({ nodes: 1 }), hourly, {
@@ -59,6 +70,16 @@ checkTester(snapshotsTaken, {
     },
   ],
   finds: [
+    {
+      name: 'manual snapshots on 1.8.2, whose leaders do not read the repository',
+      snapshot: withSnapshots(with182(), manual, archived(null)),
+      findings: [{ message: 'not-scheduled', targets: ['N1'], severity: 'info' }],
+    },
+    {
+      name: 'a repository that cannot be read under the default schedule of 1.8.2',
+      snapshot: withSnapshots(with182(), {}, archived(null)),
+      findings: [{ message: 'repository-unreadable', targets: ['N1'], severity: 'high' }],
+    },
     {
       name: 'snapshots from after the backup that was restored',
       snapshot: withSnapshots(clusterBuilder({ nodes: 1, partitions: 1 }), hourly, {

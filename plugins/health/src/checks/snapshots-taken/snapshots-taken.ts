@@ -12,6 +12,7 @@ import type { ClusterStateView, ReplicaView } from '@restate-preflight/core/mode
 import { partitionsOfWorker } from '../../led-partitions.ts'
 import { answeredValue } from '../../silence.ts'
 import { mayHaveForgottenSnapshots } from '../../forgotten-snapshots.ts'
+import { findSnapshotSchedule } from '../../snapshot-schedule.ts'
 
 export const snapshotsTaken = defineCheck({
   id: 'health/snapshots-taken',
@@ -50,7 +51,7 @@ export const snapshotsTaken = defineCheck({
     'not-scheduled': {
       summary: '{node} {node|has|have} a snapshot destination, but no schedule for snapshots',
       details:
-        'Neither `snapshot-interval` nor `snapshot-interval-num-records` is set, and no snapshot of {partitions|partition|partitions} {partitions} is known.',
+        '`snapshot-interval` is not set or is zero, and no snapshot of {partitions|partition|partitions} {partitions} is known.',
       impact:
         'Unless you take snapshots yourself, logs are never trimmed, so disks fill up. A replica on a new node has to replay the whole log before it can take over.',
       fix: [
@@ -129,11 +130,7 @@ export const snapshotsTaken = defineCheck({
       const ids = view.nodes.flatMap((one) => (one.state === 'alive' ? idsOf(one.partitions) : []))
       report('ahead-of-log', { partitions: idsOf(ahead), gaps, all: `0-${Math.max(...ids.map(Number))}` })
     }
-    const schedule =
-      settings['worker.snapshots.snapshot-interval'] ??
-      settings['worker.snapshots.snapshot-interval-num-records'] ??
-      null
-    if (schedule === null) {
+    if (findSnapshotSchedule(node, settings, facts.configuration) === null) {
       const partitions = led.filter(({ partitionId }) => !hasSnapshot(view, partitionId))
       if (partitions.length === 0) return
       // A job may take snapshots with restatectl. Without a schedule, a leader does not look for those from before its start.

@@ -9,8 +9,9 @@ import {
   restatectl,
 } from '@restate-preflight/core'
 import { findSnapshotsAhead, newestView } from '@restate-preflight/core/helpers'
-import type { NodeSettings } from '@restate-preflight/core/model'
+import type { NodesConfiguration, NodeSettings } from '@restate-preflight/core/model'
 import { mayHaveForgottenSnapshots } from '../../forgotten-snapshots.ts'
+import { findSnapshotSchedule } from '../../snapshot-schedule.ts'
 
 export const trimmedLogsHaveSnapshots = defineCheck({
   id: 'health/trimmed-logs-have-snapshots',
@@ -79,7 +80,10 @@ export const trimmedLogsHaveSnapshots = defineCheck({
     const leader = replicas.find(({ replica }) => replica.effectiveMode === 'leader')
     if ((leader?.replica.archivedLsn ?? null) === null) {
       if (settings.length === 0) return unknown('no worker reports whether it has a snapshot destination')
-      if (leader !== undefined && willRead(leader, available('settings').get(nodeKey(leader.node.id)))) {
+      if (
+        leader !== undefined &&
+        willRead(leader, facts.register, available('settings').get(nodeKey(leader.node.id)))
+      ) {
         const message = `${nameOf(leader.node.id)} has just started, and has not read the snapshot repository yet`
         return unknown(errorRecord('RP6009', { target: nodeKey(leader.node.id), message }))
       }
@@ -112,12 +116,11 @@ export const trimmedLogsHaveSnapshots = defineCheck({
 })
 
 const toLearnOfSnapshots =
-  'Run `restatectl snapshots create`. Without `worker.snapshots.snapshot-interval`, a leader only knows the snapshots that it has taken itself.'
+  'Run `restatectl snapshots create`. Without a schedule for snapshots, a leader only knows the snapshots that it has taken itself.'
 
 /** A worker with a schedule reads its latest snapshots for the first time 30 to 60 s after it has started. */
-const willRead = ({ node }: ReplicaOnNode, settings: NodeSettings = {}): boolean =>
-  node.uptimeSeconds < 75 &&
-  (settings['worker.snapshots.destination'] ?? null) !== null &&
-  (settings['worker.snapshots.snapshot-interval'] ??
-    settings['worker.snapshots.snapshot-interval-num-records'] ??
-    null) !== null
+const willRead = (
+  { node }: ReplicaOnNode,
+  register: NodesConfiguration,
+  settings: NodeSettings = {},
+): boolean => node.uptimeSeconds < 75 && findSnapshotSchedule(nodeKey(node.id), settings, register) !== null

@@ -1,5 +1,6 @@
-import type { NodeSettings } from '@restate-preflight/core/model'
-import { restateDurationMs } from '@restate-preflight/core/helpers'
+import { nodeKey } from '@restate-preflight/core'
+import type { NodesConfiguration, NodeSettings } from '@restate-preflight/core/model'
+import { hasAbility, restateDurationMs } from '@restate-preflight/core/helpers'
 
 /** When a node takes snapshots of the partitions that it leads. If both are set, both must be reached. */
 export interface SnapshotSchedule {
@@ -26,12 +27,27 @@ const idleRecordsOf = (retained: number, mode: unknown): number | null => {
 /** An idle partition can get a few records, such as changes of the leader. */
 const someRecords = 10
 
+/** Of a node that only has a destination. Source: `AutomaticSnapshots` in `crates/types/src/config/worker.rs` of v1.8.2. */
+const defaults = ['1h', '100000'] as const
+
 /** Null if the node takes no snapshots on its own; undefined if a value cannot be read. */
-export const snapshotScheduleOf = (settings: NodeSettings): SnapshotSchedule | null | undefined => {
-  const text = settings['worker.snapshots.snapshot-interval'] ?? null
-  const records = settings['worker.snapshots.snapshot-interval-num-records'] ?? null
-  if (text === null && records === null) return null
+export const findSnapshotSchedule = (
+  node: string,
+  settings: NodeSettings,
+  { nodes }: NodesConfiguration,
+): SnapshotSchedule | null | undefined => {
+  if ((settings['worker.snapshots.destination'] ?? null) === null) return null
+  const version = nodes.find(({ id }) => nodeKey(id) === node)?.binaryVersion ?? null
+  const hasDefault = hasAbility(version, 'default-snapshots')
+  const given = [
+    settings['worker.snapshots.snapshot-interval'] ?? null,
+    settings['worker.snapshots.snapshot-interval-num-records'] ?? null,
+  ] as const
+  const isSet = given.some((value) => value !== null)
+  if (!isSet && !hasDefault) return null
+  const [text, records] = isSet ? given : defaults
   const seconds = text === null ? 0 : restateDurationMs(text) / 1_000
+  if (hasDefault && text !== null && seconds === 0) return null
   const retained = Number(settings['worker.snapshots.num-retained'] ?? 1)
   if (![seconds, Number(records), retained].every(Number.isFinite)) return undefined
   return {
