@@ -9,6 +9,7 @@ import type {
   NodeMetrics,
   NodesConfiguration,
   PartitionTable,
+  RegisteredNode,
 } from '@restate-preflight/core/model'
 import type { Reply } from '../transport/reply.ts'
 import type { Session } from '../transport/session.ts'
@@ -82,6 +83,12 @@ export const fingerprintOf = ({ replies }: Contact): string | undefined =>
   configurationIn(replies.linearizableRead)?.clusterFingerprint ??
   configurationIn(replies.cachedNodes)?.clusterFingerprint ??
   undefined
+
+/** Whether a contact has identified itself as this node of this cluster. */
+export const isNode = (contact: Contact, node: RegisteredNode, configuration: NodesConfiguration): boolean =>
+  contact.replies.ident?.ok === true &&
+  contact.replies.ident.value.nodeId?.id === node.id &&
+  (fingerprintOf(contact) ?? configuration.clusterFingerprint) === configuration.clusterFingerprint
 
 /**
  * The contacts of the collected cluster: the one that most of the given addresses belong to, or else the first one found. Nodes

@@ -85,7 +85,7 @@ const unreachedOf = (
  * The host is unknown, unreachable or refuses the connection, or another service listens on the port. A failure of Kubernetes is not
  * included: every pod should be reachable through it, so the checks of the node stay unknown, and are not skipped.
  */
-const isUnconnected = (error: ErrorRecord): boolean =>
+export const isUnconnected = (error: ErrorRecord): boolean =>
   error.code.startsWith('RP2') && !isGatewayFailure(error)
 
 interface View {

@@ -2,7 +2,8 @@ import { nodeKey, type ErrorRecord } from '@restate-preflight/core'
 import type { NodesConfiguration, RegisteredNode } from '@restate-preflight/core/model'
 import type { Address } from '../address.ts'
 import { bodyOfReply, type Collection } from './collection.ts'
-import { createContact, fingerprintOf, type Contact } from './contact.ts'
+import { createContact, fingerprintOf, isNode } from './contact.ts'
+import { findOutsideAddress } from './outside-addresses.ts'
 import type { NodeQuestions } from './plan.ts'
 import { readNode } from './read-node.ts'
 import { dialableAddressOf, dialable } from '../registered-address.ts'
@@ -31,8 +32,7 @@ export const contactRegistered = async (
     const address = dialableAddressOf(node)
     return address === null || contacts.has(address.url) ? [] : [{ node, address }]
   })
-  if (unknown.length === 0) return
-  await identified(collection)
+  if (unknown.length > 0) await identified(collection)
   const given = [...contacts.values()].filter((contact) => contact.given)
   const registeredIn = configuration.clusterFingerprint ?? undefined
   for (const { node, address } of unknown) {
@@ -42,6 +42,12 @@ export const contactRegistered = async (
       contactAddress(collection, address, questionsFor(plan.ofNodes, node), false, registeredIn)
     } else if (plan.advertised) contactAddress(collection, address, null, false, registeredIn)
   }
+  const tries = configuration.nodes.map(async (node) => {
+    const address = await findOutsideAddress(collection, node, configuration)
+    if (address !== undefined)
+      contactAddress(collection, address, questionsFor(plan.ofNodes, node), false, registeredIn)
+  })
+  await Promise.all(tries)
 }
 
 /**
@@ -124,11 +130,6 @@ const contactAddress = (
     }),
   )
 }
-
-const isNode = (contact: Contact, node: RegisteredNode, configuration: NodesConfiguration): boolean =>
-  contact.replies.ident?.ok === true &&
-  contact.replies.ident.value.nodeId?.id === node.id &&
-  (fingerprintOf(contact) ?? configuration.clusterFingerprint) === configuration.clusterFingerprint
 
 /** Omits requests that the roles of the node do not support. */
 const questionsFor = (questions: NodeQuestions, { roles }: RegisteredNode): NodeQuestions => ({

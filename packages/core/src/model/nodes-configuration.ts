@@ -44,8 +44,10 @@ export interface RegisteredNode {
   readonly currentGeneration: GenerationalNodeId
   /** The advertised fabric address, which the other nodes use. */
   readonly address: string
-  /** The address for control connections; missing if it is the same as `address`, as with all servers up to 1.7. */
+  /** The address for control connections; missing if it is the same as `address`. */
   readonly controlAddress?: string
+  /** Further addresses for tools in other networks, since 1.8.2; missing if there are none. An empty location stands for all. */
+  readonly outsideAddresses?: readonly { readonly address: string; readonly location: string }[]
   /** Role names as in Restate, including unknown ones. */
   readonly roles: readonly string[]
   /** `region.zone`, `region`, or empty. */

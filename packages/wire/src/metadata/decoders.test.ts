@@ -49,6 +49,28 @@ describe('nodesConfiguration', () => {
     expect(valueOf(decoders.nodesConfiguration, nodesConfig)).toEqual(expected)
   })
 
+  // The fields are those of `NodeConfig` in v1.8.2. Older servers drop the lists from their caches.
+  it('reads the addresses for outside tools, which do not change the digest', () => {
+    const decoded = (lists: Record<string, Plain>) => {
+      const own = { name: 'n1', current_generation: [1, 1], address: 'http://h:5122/', roles: ['worker'] }
+      const nodes = [[1, { Node: { ...own, ctrl_address: own.address, ...lists } }]]
+      const { body } = decoders.nodesConfiguration(stored({ ...nodesConfig, nodes }))
+      if (!body.ok) throw new Error(body.failure.reason)
+      return body
+    }
+    const external = { address: 'http://localhost:15122/', location: 'external' }
+    const { value, digest, unknownFields } = decoded({
+      ctrl_addresses: [external, 'of a newer version'],
+      addresses: [external, { address: 'http://10.0.0.1:5122/' }],
+    })
+    expect(value.nodes[0]?.outsideAddresses).toEqual([
+      external,
+      { address: 'http://10.0.0.1:5122/', location: '' },
+    ])
+    expect(value.nodes[0]).not.toHaveProperty('controlAddress')
+    expect([digest, unknownFields]).toEqual([decoded({}).digest, []])
+  })
+
   it('lists at most a hundred unknown fields', () => {
     const many = Object.fromEntries(Array.from({ length: 150 }, (_, index) => [`future_${index}`, index]))
     const { body } = decoders.nodesConfiguration(stored({ ...nodesConfig, ...many }))

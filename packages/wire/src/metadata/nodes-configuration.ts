@@ -5,7 +5,7 @@ import type {
   StorageState,
   WorkerState,
 } from '@restate-preflight/core/model'
-import { entries, Mismatch, hashMap, record, text, type Read } from './cursor.ts'
+import { entries, Mismatch, hashMap, list, record, text, type Read } from './cursor.ts'
 import { isMap } from './flex-value.ts'
 import { generationalNodeId, names, u32, u64, uniqueTimestamp } from './scalars.ts'
 
@@ -25,12 +25,16 @@ export const nodesConfiguration: Read<NodesConfiguration> = record((fields) => {
 })
 
 const nodeConfiguration: Read<Omit<RegisteredNode, 'id'>> = record((fields) => {
-  const controlAddress = fields.optional('ctrl_address', text)
+  const address = fields.required('address', text)
+  const controlAddress = fields.optional('ctrl_address', text) ?? address
+  const lists = ['ctrl_addresses', 'addresses'].flatMap((name) => fields.optional(name, addressList) ?? [])
+  const outsideAddresses = [...new Map(lists.map((one) => [`${one.location}@${one.address}`, one])).values()]
   return {
     name: fields.required('name', text),
     currentGeneration: fields.required('current_generation', generationalNodeId),
-    address: fields.required('address', text),
-    ...(controlAddress === null ? {} : { controlAddress }),
+    address,
+    ...(controlAddress !== address && { controlAddress }),
+    ...(outsideAddresses.length > 0 && { outsideAddresses }),
     roles: fields
       .required('roles', names)
       .map((role) => (role === 'metadata-store' ? 'metadata-server' : role)),
@@ -45,6 +49,13 @@ const nodeConfiguration: Read<Omit<RegisteredNode, 'id'>> = record((fields) => {
     binaryVersion: fields.optional('binary_version', text),
   }
 })
+
+/** Like Restate, this skips entries that it cannot read, which may be from a newer version. */
+const addressList: Read<NonNullable<RegisteredNode['outsideAddresses']>> = (value, cursor) =>
+  list((entry) => {
+    const [address, location] = isMap(entry) ? [entry.get('address'), entry.get('location') ?? ''] : []
+    return typeof address === 'string' && typeof location === 'string' ? [{ address, location }] : []
+  })(value, cursor).flat()
 
 /** `"Tombstone"` or `{Node: {…}}`. */
 const maybeNode: Read<Omit<RegisteredNode, 'id'> | 'tombstone'> = (value, cursor) => {

@@ -56,6 +56,10 @@ const properties: readonly (readonly [what: string, read: (node: RegisteredNode)
   ['generation', ({ currentGeneration }) => String(currentGeneration.generation)],
   ['address', ({ address }) => address],
   ['control address', ({ controlAddress }) => controlAddress ?? null],
+  [
+    'addresses for outside tools',
+    ({ outsideAddresses }) => outsideAddresses?.map(({ address }) => address).join(', ') ?? null,
+  ],
   ['roles', ({ roles }) => roles.toSorted().join(', ') || 'none'],
   ['location', ({ location }) => location || 'none'],
   ['storage state', ({ storageState }) => storageState],
