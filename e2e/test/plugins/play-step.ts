@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import type { LocalCluster } from '@restate-preflight/local-cluster'
+import { type LocalCluster, type ServerVersion, serverVersions } from '@restate-preflight/local-cluster'
 import type { Step } from '@restate-preflight/testkit/simulation'
 
 /** Does to a real cluster what a step of a scenario does to a simulated one. */
@@ -10,7 +10,9 @@ export const playStep = async (
 ): Promise<void> => {
   switch (step.do) {
     case 'start':
-      return cluster.node(step.node).start(step.version === undefined ? {} : { version: step.version })
+      return cluster
+        .node(step.node)
+        .start(step.version === undefined ? {} : { version: toRunnable(step.version) })
     case 'kill':
       return cluster.node(step.node).kill()
     case 'hang':
@@ -37,13 +39,19 @@ export const playStep = async (
   }
 }
 
+const toRunnable = (simulated: string): ServerVersion => {
+  const version = serverVersions.find((tested) => tested === simulated)
+  if (version === undefined) throw new Error(`there is no real server with ${simulated}`)
+  return version
+}
+
 const upgrade = async (
   cluster: LocalCluster,
   { node: name, version }: Extract<Step, { readonly do: 'upgrade' }>,
 ): Promise<void> => {
   const node = cluster.node(name)
   await node.kill()
-  await node.start({ version })
+  await node.start({ version: toRunnable(version) })
   await cluster.waitUntilServing({ settled: false })
 }
 

@@ -3,6 +3,7 @@ import { codes, refusal } from './answers/answer.ts'
 import type { Damage } from './model/corrupt.ts'
 import { createModel } from './model/model.ts'
 import { nodeNamed } from './model/questions.ts'
+import { epochsOf } from './model/questions.ts'
 import type { ClusterModel, NodeModel, SimulatedRole, SimulatedVersion } from './model/state.ts'
 import { passTime } from './model/views.ts'
 import type { SimulatedServices } from './answers/admin-api.ts'
@@ -55,6 +56,8 @@ export interface SimulatedNodeOptions {
   readonly orphan?: boolean
   /** An advertised address that does not work. Default: the actual address. */
   readonly advertisedAddress?: string
+  /** Whether a node with 1.8.2 also advertises its port for outside tools, as `external@http://localhost:PORT`. Default false. */
+  readonly isPublished?: boolean
   /** The cluster name in its settings. Default: the one of the other nodes. */
   readonly clusterName?: string
   /** Whether the node is only started by `start`. Default false. */
@@ -146,7 +149,11 @@ export const simulate = async (options: SimulationOptions = {}): Promise<Simulat
   const adminView = (): AdminView => {
     const node = model.nodes.find((one) => one.roles.includes('admin') && modeOf(one) === 'up')
     const canQuery = node !== undefined && reachesAllLeaders(model, node)
-    return { services: shown, version: node?.version ?? null, canQuery }
+    const leaders = new Set(epochsOf(model).map((epoch) => epoch?.leader?.id))
+    const hasOlderLeader =
+      node?.version === '1.8.2' &&
+      model.nodes.some(({ id, version }) => id !== null && leaders.has(id) && version !== node.version)
+    return { services: shown, version: node?.version ?? null, canQuery, hasOlderLeader }
   }
   const admin = options.services && (await openAdminServer(adminView, options.adminToken))
   for (const index of shape.nodes.keys()) {
@@ -200,7 +207,8 @@ export const simulate = async (options: SimulationOptions = {}): Promise<Simulat
   const addresses = servers.map(({ port }) => `http://127.0.0.1:${port}`)
   model = createModel({
     ...shape,
-    nodes: shape.nodes.map(({ advertisedAddress, ...node }, index) => ({
+    nodes: shape.nodes.map(({ advertisedAddress, isPublished, ...node }, index) => ({
+      outsideAddress: isPublished ? `http://localhost:${servers[index]?.port}/` : undefined,
       ...{ ...node, isMisled: advertisedAddress !== undefined },
       address: `${(advertisedAddress ?? addresses[index] ?? '').replace(/\/$/, '')}/`,
     })),
@@ -309,6 +317,7 @@ const shapeOf = ({
       knowsOthers: node.orphan !== true,
       clusterName: node.clusterName ?? clusterName,
       advertisedAddress: node.advertisedAddress,
+      isPublished: node.isPublished === true,
     })),
   }
 }

@@ -171,6 +171,7 @@ export const adminRows = (
     case 'positions':
     case 'protocols':
     case 'unmigrated':
+    case 'delayed':
       return []
     case 'open':
       return [

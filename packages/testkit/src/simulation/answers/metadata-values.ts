@@ -42,6 +42,12 @@ export const nodesBody = (
         Node: {
           address: node.address,
           binary_version: node.version,
+          // Source: `NodeConfig` in `crates/types/src/nodes_config.rs` of v1.8.2.
+          ...(node.version === '1.8.2' && { ctrl_address: node.address }),
+          ...(node.version === '1.8.2' &&
+            node.outsideAddress !== undefined && {
+              ctrl_addresses: [{ address: node.outsideAddress, location: 'external' }],
+            }),
           current_generation: [node.id, node.generation],
           location: '',
           log_server_config: { storage_state: node.storageState },

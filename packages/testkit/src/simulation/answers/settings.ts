@@ -9,6 +9,7 @@ type Setting = readonly [name: SettingName, value: string]
  * servers. Disabled flags are not reported, nor are some settings with their default, or settings of another kind of retry policy.
  */
 export const settingsOf = (model: ClusterModel, node: NodeModel): readonly Setting[] => [
+  ...(node.version === '1.8.2' ? since182 : []),
   ['bifrost.default-provider', 'replicated'],
   ['bifrost.record-size-limit', '32.0 MiB'],
   ['bifrost.replicated-loglet.sequencer-inactivity-timeout', '15s'],
@@ -37,7 +38,8 @@ export const settingsOf = (model: ClusterModel, node: NodeModel): readonly Setti
   ['networking.connect-retry-policy.type', 'exponential'],
   ['networking.connect-timeout', '3s'],
   ['networking.data-stream-window-size', node.version === '1.7.12' ? '2.0 MiB' : '4.0 MiB'],
-  ['networking.disable-compression', 'false'],
+  // Source: `crates/types/src/config/networking.rs` of v1.8.2.
+  ['networking.disable-compression', String(node.version === '1.8.2')],
   ['networking.handshake-timeout', '3s'],
   // Disabled by default in 1.8.
   ...(node.version === '1.7.12' ? ([['networking.http2-adaptive-window', 'true']] as const) : []),
@@ -48,6 +50,12 @@ export const settingsOf = (model: ClusterModel, node: NodeModel): readonly Setti
   ['worker.snapshots.num-retained', '1'],
   ['worker.snapshots.snapshot-interval-num-records', 'null'],
   ['worker.trim-delay-interval', '10m'],
+]
+
+/** Source: `crates/types/src/config/admin.rs` of v1.8.2. */
+const since182: readonly Setting[] = [
+  ['admin.leader-handover-policy', 'catch-up-time'],
+  ['admin.reconfiguration-grace-period', '5m'],
 ]
 
 const since18: readonly Setting[] = [

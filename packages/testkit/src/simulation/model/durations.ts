@@ -32,6 +32,10 @@ export const durations = {
   /** From a restart, or the return of a silent process, until replicas move back. The node is suspect first. */
   placeAgain: 3_000,
   placeSuspect: 6_000,
+  /** Since 1.8.2: the default of `admin.reconfiguration-grace-period` (`crates/types/src/config/admin.rs`). */
+  gracePeriod: 300_000,
+  /** Since 1.8.2: until a replica has caught up with a busy leader. Not measured: `release-notes/v1.8.2.md` says "several minutes". */
+  handover: 120_000,
   /** Duration of a node removal, because its replicas and logs move first. */
   drain: 8_000,
   elect: 1_300,

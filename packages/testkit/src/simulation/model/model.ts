@@ -11,6 +11,7 @@ import { passTime, spread } from './views.ts'
 export interface ModelNode {
   readonly name: string
   readonly address: string
+  readonly outsideAddress?: string | undefined
   readonly version: SimulatedVersion
   readonly roles: readonly SimulatedRole[]
   readonly knowsOthers: boolean
@@ -45,6 +46,7 @@ export const createModel = ({ seed, nodes, ...settings }: ModelOptions): Cluster
       generation: 0,
       silence: null,
       isGivenUp: false,
+      awaySince: null,
       gossipsSince: null,
       reunitedAt: Number.NEGATIVE_INFINITY,
       hasLostDisk: false,

@@ -91,7 +91,10 @@ const majoritySide = ({ nodes, raft }: ClusterModel): number => {
 }
 
 const silenced = (model: ClusterModel, name: string, refuses: boolean): ClusterModel => {
-  const silent = withNode(model, name, () => ({ silence: { since: model.now, refuses } }))
+  const silent = withNode(model, name, ({ awaySince }) => ({
+    silence: { since: model.now, refuses },
+    awaySince: awaySince ?? model.now,
+  }))
   const reviewed = reviewLeader(silent)
   return plan(reviewed, patienceWith(reviewed, name), { what: 'give-up', node: name })
 }
@@ -105,6 +108,7 @@ const heardAgain = (model: ClusterModel, name: string): ClusterModel => {
     ({ silence, reunitedAt }) => ({
       silence: null,
       isGivenUp: false,
+      awaySince: null,
       reunitedAt: silence !== null && hasFallenSilent(model, silence.since) ? model.now : reunitedAt,
     }),
   )
@@ -197,13 +201,13 @@ const registered = (
   now: number,
 ): NodesRegister => {
   const before = register.nodes.find(({ id }) => id === node.id)
-  const { id, generation, name, address, roles, version } = node
+  const { id, generation, name, address, roles, version, outsideAddress } = node
   const entry = {
     storageState: 'provisioning',
     metadataServerState: 'provisioning',
     workerState: 'provisioning',
     ...before,
-    ...{ id, generation, name, address, roles, version },
+    ...{ id, generation, name, address, roles, version, outsideAddress },
   } as const
   return {
     ...register,
@@ -231,6 +235,7 @@ export const becomeAlive = (model: ClusterModel, name: string): ClusterModel => 
   const alive = withNode(model, name, ({ life }) => ({
     life: { ...life, phase: 'alive' } as NodeModel['life'],
     isGivenUp: false,
+    awaySince: null,
     gossipsSince: model.now,
   }))
   const active = write(alive, 'nodes', (register) => activated(register, node, model.now))

@@ -1,6 +1,7 @@
 import { ranked } from './choice.ts'
 import { committed, plan, write } from './changes.ts'
 import { durations } from './durations.ts'
+import { listGracePeriods, remainingHandoverMs } from './patience.ts'
 import { controller, epochsOf, isAlive, usable } from './questions.ts'
 import type { ClusterModel, EpochBody, LogsBody, NodeAt, NodeModel, ReplicaSetBody } from './state.ts'
 
@@ -11,8 +12,15 @@ import type { ClusterModel, EpochBody, LogsBody, NodeAt, NodeModel, ReplicaSetBo
 export const place = (model: ClusterModel): ClusterModel => {
   const early = (model.store?.provisionedAt ?? 0) + durations.firstPlacement - model.now
   if (early > 0) return plan(model, early, { what: 'place' })
+  const waiting = listGracePeriods(model)
   const placed = withEpochs(model, (epoch, partition, workers) => {
-    const replicaSet = ranked(model.seed, partition, workers, model.settings.partitionReplication)
+    const members = (epoch?.next ?? epoch?.current)?.replicaSet ?? []
+    // A partition without a live replica moves at once.
+    const kept = members.some((id) => workers.includes(id) && !waiting.has(id))
+      ? members.filter((id) => waiting.has(id))
+      : []
+    const candidates = [...new Set([...workers.filter((id) => !waiting.has(id)), ...kept])]
+    const replicaSet = ranked(model.seed, partition, candidates, model.settings.partitionReplication)
     if (replicaSet.length === 0) return epoch
     if (epoch === undefined) {
       const current = { version: 1, replicaSet, modifiedAt: model.now }
@@ -23,37 +31,62 @@ export const place = (model: ClusterModel): ClusterModel => {
     return { ...epoch, version: epoch.version + 1, next }
   })
   const isFirst = epochsOf(model).every((epoch) => epoch === undefined)
-  const staged = plan(placed, durations.placementStage, { what: 'end-placement' })
+  const again = waiting.size === 0 ? placed : plan(placed, Math.min(...waiting.values()), { what: 'place' })
+  const staged = plan(again, durations.placementStage, { what: 'end-placement' })
   return plan(staged, isFirst ? durations.placementStage : durations.lead, { what: 'lead' })
 }
 
 /** The new replicas have caught up, so the next configuration becomes the current one. */
-export const endPlacement = (model: ClusterModel): ClusterModel =>
-  withEpochs(model, (epoch) =>
-    epoch === undefined || epoch.next === null
+export const endPlacement = (model: ClusterModel): ClusterModel => {
+  const able = listAbleNodes(model)
+  let deferredMs = 0
+  const ended = withEpochs(model, (epoch) => {
+    if (epoch === undefined || epoch.next === null) return epoch
+    const { leader, next } = epoch
+    const losesLeader = isWorking(leader, able) && !next.replicaSet.includes(leader.id)
+    const leftMs = losesLeader ? remainingHandoverMs(model, next.modifiedAt) : 0
+    deferredMs = Math.max(deferredMs, leftMs)
+    return leftMs > 0
       ? epoch
-      : { ...epoch, version: epoch.version + 1, current: moved(epoch.next, model.now), next: null },
+      : { ...epoch, version: epoch.version + 1, current: moved(next, model.now), next: null }
+  })
+  if (deferredMs === 0) return ended
+  return plan(plan(ended, deferredMs, { what: 'end-placement' }), deferredMs + durations.lead, {
+    what: 'lead',
+  })
+}
+
+const listAbleNodes = (model: ClusterModel): ReadonlyMap<number, NodeAt> =>
+  new Map(
+    model.nodes
+      .filter(isUsable)
+      .flatMap(({ id, generation }) => (id === null ? [] : [[id, { id, generation }]])),
   )
+
+const isWorking = (leader: NodeAt | null, able: ReadonlyMap<number, NodeAt>): leader is NodeAt =>
+  leader !== null && isSame(leader, able.get(leader.id) ?? null)
 
 const moved = (next: ReplicaSetBody, now: number): ReplicaSetBody => ({ ...next, modifiedAt: now })
 
 /** The available replica with the highest rank claims the partition if another node leads it or if its generation has changed. */
 export const lead = (model: ClusterModel): ClusterModel => {
-  const able = new Map(
-    model.nodes
-      .filter(isUsable)
-      .flatMap(({ id, generation }) => (id === null ? [] : [[id, { id, generation }]])),
-  )
+  const able = listAbleNodes(model)
+  let deferredMs = 0
   const led = withEpochs(model, (epoch, partition) => {
     if (epoch === undefined) return epoch
     const candidates = epoch.current.replicaSet.filter((id) => able.has(id))
     const [best] = ranked(model.seed, partition, candidates, 1)
     const leader = best === undefined ? undefined : able.get(best)
     if (leader === undefined || isSame(epoch.leader, leader)) return epoch
-    return { ...epoch, version: epoch.version + 1, epoch: epoch.epoch + 1, leader }
+    const canStay = isWorking(epoch.leader, able) && candidates.includes(epoch.leader.id)
+    const since = model.nodes.find(({ id }) => id === leader.id)?.gossipsSince ?? 0
+    const leftMs = canStay ? remainingHandoverMs(model, since) : 0
+    deferredMs = Math.max(deferredMs, leftMs)
+    return leftMs > 0 ? epoch : { ...epoch, version: epoch.version + 1, epoch: epoch.epoch + 1, leader }
   })
+  const again = deferredMs === 0 ? led : plan(led, deferredMs, { what: 'lead' })
   const isFirst = logsIn(model)?.logs.length === 0
-  return plan(led, isFirst ? durations.firstLogs : durations.extendLogs, { what: 'extend-logs' })
+  return plan(again, isFirst ? durations.firstLogs : durations.extendLogs, { what: 'extend-logs' })
 }
 
 /**
@@ -95,13 +128,15 @@ export const extendLogs = (model: ClusterModel): ClusterModel => {
       if (sequencer == null || isRight || !canSeal(tail)) return log === undefined ? [] : [log]
       writes += 1
       const nodeset = [sequencer.id, ...ranked(model.seed, id, others, size - 1)]
+      // Only a new leader writes a record. Restate replaces a segment that has none.
+      const isEmpty = tail !== undefined && tail.baseLsn > (epoch?.epoch ?? 0)
       const segment = {
-        baseLsn: tail === undefined ? 1 : Math.max(tail.baseLsn + 1, (epoch?.epoch ?? 0) + 1),
+        baseLsn: tail === undefined ? 1 : Math.max(tail.baseLsn, (epoch?.epoch ?? 0) + 1),
         index: tail === undefined ? 0 : tail.index + 1,
         sequencer,
         nodeset,
       }
-      return [{ id, chain: [...(log?.chain ?? []), segment] }]
+      return [{ id, chain: [...(log?.chain.slice(0, isEmpty ? -1 : undefined) ?? []), segment] }]
     })
     return writes === 0 ? body : { version: body.version + 1, logs }
   })

@@ -1,5 +1,5 @@
-/** The simulated versions of Restate. */
-export type SimulatedVersion = '1.8.1' | '1.7.12' | '1.6.2'
+/** The simulated versions of Restate. 1.8.2 follows its source, and the others follow recordings of real servers. */
+export type SimulatedVersion = '1.8.2' | '1.8.1' | '1.7.12' | '1.6.2'
 
 /** The roles that a simulated node can have. */
 export type SimulatedRole = 'http-ingress' | 'admin' | 'worker' | 'log-server' | 'metadata-server'
@@ -32,6 +32,8 @@ export interface NodeModel {
   readonly address: string
   /** The advertised address does not work: the node can reach others, but not the other way round. */
   readonly isMisled: boolean
+  /** The address that it advertises for tools in the location `external`, since 1.8.2. */
+  readonly outsideAddress?: string | undefined
   /** The cluster name in its settings. */
   readonly clusterName: string
   readonly version: SimulatedVersion
@@ -50,6 +52,8 @@ export interface NodeModel {
   readonly silence: { readonly since: number; readonly refuses: boolean } | null
   /** Whether the node no longer gets replicas because it has been silent for too long. */
   readonly isGivenUp: boolean
+  /** Since when it has not been alive for the other nodes, also over restarts. Null if it is alive, or has never been. */
+  readonly awaySince: number | null
   /** Since when this generation takes part in gossip, which is after all roles have started. Null until then. */
   readonly gossipsSince: number | null
   /** When the node and the others heard each other again after they had marked each other as dead. */
@@ -109,6 +113,7 @@ export interface RegisteredNodeBody {
   readonly generation: number
   readonly name: string
   readonly address: string
+  readonly outsideAddress?: string | undefined
   readonly roles: readonly SimulatedRole[]
   readonly version: SimulatedVersion
   readonly storageState: 'provisioning' | 'read-write' | 'data-loss'

@@ -16,17 +16,29 @@ export interface AdminView {
   readonly version: string | null
   /** Whether that node reaches all partitions. The registry is answered from its cache in any case. */
   readonly canQuery: boolean
+  /** Whether that node has 1.8.2, and the leader of a partition has an older version. */
+  readonly hasOlderLeader: boolean
 }
+
+/** The status in the view, and the new columns. Source: "During the rolling upgrade" in `release-notes/v1.8.2.md`, which has no error text. */
+const needsNewLeaders =
+  /^(?=.*\bsys_invocation\b).*(?:\bstatus\b|SELECT \*)|\b(?:effective_status|transitioned_at|completion_failure_code)\b/is
 
 /** With a token, other requests get HTTP 401, as from a proxy. */
 export const openAdminServer = async (view: () => AdminView, token?: string): Promise<AdminServer> => {
-  const answer = async (request: IncomingMessage, { services, canQuery }: AdminView, version: string) => {
+  const answer = async (
+    request: IncomingMessage,
+    { services, canQuery, hasOlderLeader }: AdminView,
+    version: string,
+  ) => {
     if (token !== undefined && request.headers.authorization !== `Bearer ${token}`)
       return { status: 401, body: { message: 'unauthorized' } }
     if (request.method === 'POST' && request.url === '/query') {
       const { query } = (await json(request)) as { readonly query: string }
       if (!canQuery)
         return { status: 500, body: { message: 'Datafusion error: External error: connect throttled' } }
+      if (hasOlderLeader && needsNewLeaders.test(query))
+        return { status: 500, body: { message: 'Datafusion error: No field named effective_status' } }
       const rows = adminRows(query, services, Date.now())
       return rows === undefined
         ? {
