@@ -15,7 +15,6 @@ import { openCalls } from '@restate-preflight/testkit'
 import { afterAll, expect, it } from 'vitest'
 import { completeSteps } from '../src/advice/same-cluster.ts'
 import { selectionFlags, selectionIn } from '../src/commands/calls/selection-flags.ts'
-import { tokenVariables } from '../src/connect/admin-token.ts'
 import { builtinPlugins } from '../src/plugins/builtin-plugins.ts'
 
 const asOf = '2026-01-01T12:00:00.000Z'
@@ -42,7 +41,7 @@ const direct = {
   flags: {},
   restatectl: { address: ['https://restate-0.restate.example.com:5122'], 'tls-ca': '/etc/restate/ca.pem' },
   adminUrl: 'https://restate.example.com:9070',
-  tokenVariables: () => tokenVariables({ from: 'file', file: '/dev/null' }),
+  token: () => ({ from: 'file', file: '/dev/null' }) as const,
 }
 
 it('has no line of more than 100 characters in the commands for checks, errors and calls', async () => {

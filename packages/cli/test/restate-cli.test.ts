@@ -3,10 +3,14 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { resolveSettings, type SettingFlags } from '@restate-preflight/config'
+import { preflight } from '@restate-preflight/core'
+import { restate } from '@restate-preflight/core/helpers'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { completeCommand } from '../src/advice/same-cluster.ts'
 import { tokenSourceOf, tokenVariables } from '../src/connect/admin-token.ts'
 import { forDeployments } from '../src/connect/for-deployments.ts'
-import type { Shell } from '../src/connect/restate-cli.ts'
+import { adminUrlOfCli, type Shell } from '../src/connect/restate-cli.ts'
+import { withRestateFlags } from '../src/flags/restate-flags.ts'
 
 type Texts = Readonly<Record<string, string>>
 
@@ -38,7 +42,7 @@ const shellWith = (env: Texts, files: Texts = {}): Shell => {
     mkdirSync(dirname(join(home, name)), { recursive: true })
     writeFileSync(join(home, name), text)
   }
-  return { env: { HOME: home, ...env }, cwd: join(home, '.config') }
+  return { env: { HOME: home, PATH: home, ...env }, cwd: join(home, '.config') }
 }
 
 const settingsIn = (shell: Shell, flags: SettingFlags = {}) =>
@@ -126,18 +130,122 @@ describe('a command about deployments', () => {
   })
 })
 
+/** Puts a `restate` on the PATH that prints this version. */
+const withCli = (shell: Shell, version: string | null): Shell => {
+  if (version !== null)
+    writeFileSync(join(shell.env['PATH'] ?? '', 'restate'), `#!/bin/sh\necho restate-cli ${version}`, {
+      mode: 0o755,
+    })
+  return shell
+}
+
+// CLI 1.8.2 is not on npm, so its results are taken from `load_from_env` in `cli/src/cli_env.rs` of that tag.
+describe('the profiles of CLI 1.8.2', () => {
+  const [local, staging] = ['http://127.0.0.1:9070', 'http://staging:9070']
+  const using = (name: string) => ({
+    '.config/restate/config.toml': `[global]\nprofile = "${name}"\n${config}`,
+  })
+  const ofProd = `${prodUrl} of-prod`
+  const reached = (shell: Shell, environment: string | null = null): string => {
+    const adminUrl = environment === null ? settingsIn(shell).adminUrl : adminUrlOfCli(shell, environment)
+    const source = tokenSourceOf({ adminUrl, environment }, shell)
+    return [adminUrl, ...('token' in source ? [source.token] : [])].join(' ')
+  }
+
+  it.each<readonly [string, Texts, Texts, newer: string, older: string, without: string]>([
+    ['`profile use`', {}, using('prod'), ofProd, local, ofProd],
+    ['`profile use` and the older file', {}, { ...prod, ...using('staging') }, staging, ofProd, staging],
+    ['only the older file', {}, prod, ofProd, ofProd, ofProd],
+    ['RESTATE_PROFILE', { RESTATE_PROFILE: 'prod' }, using('staging'), ofProd, local, ofProd],
+    [
+      'both variables',
+      { RESTATE_PROFILE: 'prod', RESTATE_ENVIRONMENT: 'staging' },
+      {},
+      ofProd,
+      staging,
+      ofProd,
+    ],
+    ['a .env file', {}, { ...prod, '.env': 'RESTATE_HOST=h' }, ofProd, 'http://h:9070', 'http://h:9070'],
+    ['only a token', { RESTATE_AUTH_TOKEN: 'key' }, prod, `${local} key`, `${prodUrl} key`, `${prodUrl} key`],
+    ['an empty token', { RESTATE_AUTH_TOKEN: '' }, prod, local, ofProd, ofProd],
+    ['only an ingress', { RESTATE_INGRESS_URL: 'http://i' }, prod, local, ofProd, ofProd],
+    [
+      'a URL and a profile',
+      { RESTATE_ADMIN_URL: 'http://u' },
+      using('prod'),
+      'http://u',
+      'http://u',
+      'http://u',
+    ],
+  ])('select the cluster with %s', (_, env, files, ...expected) => {
+    const results = ['1.8.2', '1.7.12', null].map((version) =>
+      reached(withCli(shellWith(env, files), version)),
+    )
+    expect(results).toEqual(expected)
+  })
+
+  it('have priority over all variables as a flag', () => {
+    const env = { RESTATE_HOST: 'h', RESTATE_AUTH_TOKEN: 'key' }
+    const results = ['1.8.2', '1.8.1'].map((version) => reached(withCli(shellWith(env), version), 'prod'))
+    expect(results).toEqual([ofProd, 'http://h:9070 key'])
+  })
+
+  it('fall back on local only if the saved profile is gone', () => {
+    expect(reached(withCli(shellWith({}, using('gone')), '1.8.2'))).toBe(local)
+    expect(() => reached(withCli(shellWith({ RESTATE_PROFILE: 'gone' }), '1.8.2'))).toThrow('"gone" selected')
+  })
+
+  it('have the token of their user of Restate Cloud', () => {
+    const text = `
+      global.profile = "a@example.com/shop/prod"
+      global.cloud.users = { user_1.access_token = "of-a", user_2.access_token = "of-b" }
+      ["a@example.com/shop/prod"]
+      environment_type = "cloud"
+      admin_base_url = "https://cloud"
+      cloud.user_id = "user_1"`
+    expect(reached(withCli(shellWith({}, { '.config/restate/config.toml': text }), '1.8.2'))).toBe(
+      'https://cloud of-a',
+    )
+  })
+
+  it('are selected by a flag in each part of a printed command', () => {
+    const shell = withCli(shellWith({ RESTATE_PROFILE: 'prod' }), '1.8.2')
+    const token = () => tokenSourceOf({ adminUrl: prodUrl }, shell)
+    const to = { flags: { 'admin-url': prodUrl }, adminUrl: prodUrl, token }
+    const piped = {
+      program: 'xargs',
+      args: ['-n1', 'restate', 'invocations', 'kill'],
+      input: preflight('calls'),
+    }
+    expect([restate('whoami'), piped].map((command) => completeCommand(command, to))).toEqual([
+      `RESTATE_ADMIN_URL=${prodUrl} restate -e prod whoami`,
+      `restate-preflight calls --admin-url ${prodUrl} --environment prod | RESTATE_ADMIN_URL=${prodUrl} xargs -n1 restate -e prod invocations kill`,
+    ])
+  })
+
+  it('are not selected in a printed command if the token is from a .env file', () => {
+    const shell = shellWith({}, { '.env': 'RESTATE_HOST=h\nRESTATE_AUTH_TOKEN=key' })
+    const adminUrl = 'http://h:9070'
+    const to = { flags: {}, adminUrl, token: () => tokenSourceOf({ adminUrl }, shell) }
+    expect(completeCommand(restate('whoami'), to)).toBe(`RESTATE_ADMIN_URL=${adminUrl} restate whoami`)
+  })
+
+  it.each([
+    ['-p prod can-i register a', 'can-i register a --environment prod'],
+    ['verify --profile=prod', 'verify --environment=prod'],
+    ['-p prod check', 'check --environment prod'],
+    ['check --profile audit', 'check --profile audit'],
+  ])('can be named as for the CLI in "%s"', (line, meant) => {
+    expect(withRestateFlags(line.split(' ')).join(' ')).toBe(meant)
+  })
+})
+
 describe('the token', () => {
   const ofShell = { RESTATE_AUTH_TOKEN: 'of-shell' }
   const kept = 'RESTATE_AUTH_TOKEN="$RESTATE_AUTH_TOKEN"'
 
   it.each<readonly [string, Texts, string | null, string, readonly string[]]>([
-    [
-      'of an environment goes to its URL',
-      {},
-      'HTTPS://prod.example.com:9070',
-      'cli',
-      ['RESTATE_ENVIRONMENT=prod'],
-    ],
+    ['of an environment goes to its URL', {}, 'HTTPS://prod.example.com:9070', 'cli', []],
     [
       'of an environment goes to no other port',
       {},

@@ -20,7 +20,7 @@ import {
   withoutOtherCaveats,
 } from '@restate-preflight/core/host'
 import type { StatusReport } from '@restate-preflight/engine'
-import { ownShell, tokenSourceOf, tokenVariables } from '../connect/admin-token.ts'
+import { ownShell, type TokenSource, tokenSourceOf, tokenVariables } from '../connect/admin-token.ts'
 import { type ClusterFlags, preflightFlags, restatectlFlags } from '../flags/cluster-flags.ts'
 import { ofRestateCli } from '../connect/for-deployments.ts'
 import { inPod, missingKubectlFlags, type KubectlTarget, type Stdin } from './kubectl-command.ts'
@@ -51,7 +51,7 @@ interface Destination {
   /** For `restate`, which would otherwise act on the cluster in its own configuration. */
   readonly adminUrl?: string | undefined
   /** For `restate`, which would otherwise send the token of its own configuration to `adminUrl`. */
-  readonly tokenVariables?: () => readonly string[]
+  readonly token?: () => TokenSource
   /** Set if the cluster is reached through Kubernetes. Restate's own tools then run in a pod. */
   readonly kubernetes?: KubectlTarget | undefined
   /** The advertised address of a node that works. */
@@ -83,10 +83,10 @@ export const onSameCluster = <Report extends object>(
   const serving = findStayingAddress(report, snapshot) ?? servingAddress(report)
   const address =
     serving === undefined ? (run?.addresses ?? settings.addresses) : [settings.addressMap[serving] ?? serving]
-  let variables: readonly string[] | undefined
+  let token: TokenSource | undefined
   return completed(report, {
     flags: flagsToReach(flags, settings),
-    tokenVariables: () => (variables ??= tokenVariables(tokenSourceOf(settings, ownShell()))),
+    token: () => (token ??= tokenSourceOf(settings, ownShell())),
     restatectl: { address, 'tls-ca': ca, 'tls-cert': cert, 'tls-key': key },
     adminUrl: run?.adminUrl ?? (snapshot && valueOf(snapshot, facts.adminApi)?.address),
     kubernetes: place ?? (usesKubernetes === true ? { namespace, context, statefulSet: null } : undefined),
@@ -161,8 +161,27 @@ const usesRestate = ({ program, args }: Command): boolean =>
 const usesRestatectl = ({ program, args }: Command): boolean =>
   program === 'restatectl' || (['xargs', 'sh'].includes(program) && args.includes('restatectl'))
 
-const variablesFor = ({ adminUrl, kubernetes, tokenVariables }: Destination): readonly string[] =>
-  adminUrl && !kubernetes ? [...(tokenVariables?.() ?? []), `RESTATE_ADMIN_URL=${shellWord(adminUrl)}`] : []
+const variablesFor = ({ adminUrl, kubernetes, token }: Destination): readonly string[] =>
+  adminUrl && !kubernetes
+    ? [...(token === undefined ? [] : tokenVariables(token())), `RESTATE_ADMIN_URL=${shellWord(adminUrl)}`]
+    : []
+
+/** The environment of Restate's CLI that has the token for the cluster. */
+const findEnvironment = ({ kubernetes, token }: Destination): string | undefined => {
+  const source = kubernetes === undefined ? token?.() : undefined
+  return source?.from === 'cli' ? (source.environment ?? undefined) : undefined
+}
+
+/** All versions of the CLI know `-e`. */
+const selectEnvironment = (command: Command, to: Destination, isQuoted: boolean): Command => {
+  const environment = usesRestate(command) ? findEnvironment(to) : undefined
+  if (environment === undefined) return command
+  const start = command.program === 'restate' ? 0 : command.args.indexOf('restate') + 1
+  return {
+    ...command,
+    args: command.args.toSpliced(start, 0, '-e', isQuoted ? shellWord(environment) : environment),
+  }
+}
 
 const stagesOf = ({ input, ...last }: Command): readonly Command[] => [
   ...(input === undefined ? [] : stagesOf(input)),
@@ -174,7 +193,7 @@ const completeStage = (given: Command | string, to: Destination, stdin: Stdin): 
   const command = typeof given === 'string' ? wordsOf(given) : given
   const existing = command.program === 'restatectl' ? restatectlCommand(command, to.versions ?? []) : command
   if (existing === null) return null
-  const { program, args } = existing
+  const { program, args } = selectEnvironment(existing, to, typeof given === 'string')
   const files = redirectionText(command)
   const text = typeof given === 'string' ? [program, ...args].join(' ') : commandText({ program, args })
   if (to.kubernetes !== undefined && (usesRestatectl(existing) || usesRestate(existing)))
@@ -194,8 +213,13 @@ const flagsFor = ({ program, args }: Command, to: Destination): readonly string[
   if (usesRestatectl({ program, args })) return restatectlFlags(args, restatectl)
   if (program !== 'restate-preflight') return []
   const isUnnamed = (args[0] === 'calls' || args.includes('--ids')) && to.isUnnamed === true
-  if (isUnnamed && kubernetes === undefined)
-    return preflightFlags(args, { ...flags, 'admin-url': to.adminUrl })
+  const adminUrl = isUnnamed ? to.adminUrl : flags['admin-url']
+  if (kubernetes === undefined && adminUrl !== undefined)
+    return preflightFlags(args, {
+      ...flags,
+      'admin-url': adminUrl,
+      environment: flags.environment ?? findEnvironment(to),
+    })
   // Addresses replace the cluster of the configuration, and are only valid with its namespace.
   if (kubernetes === undefined || !(args.includes('-s') || to.isImplied === true || isUnnamed))
     return preflightFlags(args, flags)

@@ -34,7 +34,7 @@ export const adminEndpointOf = async (settings: Settings, url: string): Promise<
 /** What to do if the Admin API refuses the request; undefined if the usual advice fits. */
 const findTokenFix = (source: TokenSource, { withholdsToken, cluster }: Settings): string | undefined => {
   if (source.from === 'cli' && source.isLogin)
-    return 'Your login to Restate Cloud may have expired. Run `restate cloud login`.'
+    return 'Your login to Restate Cloud may have expired. `restate services list` renews it since CLI 1.8.2. Otherwise, run `restate cloud login`.'
   if (source.from !== 'none' || !withholdsToken) return undefined
   const setting = formatPath(['clusters', cluster ?? '', 'adminTokenFile'])
   return `Put the token of this cluster into a file, and set \`${setting}\` to its path. With several Admin URLs, a token in the environment only goes to the default or the named cluster.`

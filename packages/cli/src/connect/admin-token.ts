@@ -8,11 +8,16 @@ import type { Settings } from '@restate-preflight/config'
 import { shellWord } from '@restate-preflight/core/host'
 import { adminUrlIn, type RestateCli, restateCliIn, type Shell } from './restate-cli.ts'
 
-/** Where the token for a URL is. `isAtRisk`: Restate's CLI would send the token of another URL. */
+/** Where the token for a URL is. `environment`: null for a `.env` file. `isAtRisk`: Restate's CLI would send the token of another URL. */
 export type TokenSource =
   | { readonly from: 'file'; readonly file: string }
   | { readonly from: 'variable'; readonly token: string }
-  | { readonly from: 'cli'; readonly token: string; readonly environment: string; readonly isLogin: boolean }
+  | {
+      readonly from: 'cli'
+      readonly token: string
+      readonly environment: string | null
+      readonly isLogin: boolean
+    }
   | { readonly from: 'none'; readonly isAtRisk: boolean }
 
 /** The variables and the working directory of this process. */
@@ -35,18 +40,21 @@ export const tokenSourceOf = (
   const isMeant = (url: string | undefined): boolean =>
     adminUrl !== null && url !== undefined && plain(url) === plain(adminUrl)
   const token = shell.env['RESTATE_AUTH_TOKEN'] ?? ''
-  if (token !== '')
+  if (token !== '' && (named === null || readable(shell, named)?.ignoresVariable !== true))
     return isMeant(adminUrlIn(shell.env) ?? (withholdsToken ? undefined : (adminUrl ?? undefined)))
       ? { from: 'variable', token }
       : { from: 'none', isAtRisk: true }
-  const { stored, environment = '' } = readable(shell, named) ?? {}
-  if (stored === undefined) return { from: 'none', isAtRisk: false }
+  const stored = readable(shell, named)?.stored
+  if (stored === undefined) return { from: 'none', isAtRisk: token !== '' }
   return isMeant(stored.url)
-    ? { from: 'cli', token: stored.token, environment, isLogin: stored.isLogin }
+    ? { from: 'cli', token: stored.token, environment: stored.environment, isLogin: stored.isLogin }
     : { from: 'none', isAtRisk: true }
 }
 
-/** The variables with which `restate` sends this token and no other, also in another shell. They never contain the token. */
+/**
+ * The variables with which `restate` sends this token and no other, also in another shell. They never contain the token. An environment
+ * needs the flag instead: since 1.8.2, the CLI ignores a variable that selects one next to `RESTATE_ADMIN_URL`.
+ */
 export const tokenVariables = (source: TokenSource): readonly string[] => {
   switch (source.from) {
     case 'file':
@@ -58,7 +66,7 @@ export const tokenVariables = (source: TokenSource): readonly string[] => {
       // If the variable is not set there, it becomes empty, and the CLI does not fall back on its selected environment.
       return ['RESTATE_AUTH_TOKEN="$RESTATE_AUTH_TOKEN"']
     case 'cli':
-      return [`RESTATE_ENVIRONMENT=${shellWord(source.environment)}`]
+      return []
     case 'none':
       return source.isAtRisk ? ['RESTATE_AUTH_TOKEN='] : []
   }
