@@ -93,6 +93,14 @@ describe('can-i configure', () => {
     const joining = `${manual}\n\n    metadata-client.addresses = ["http://restate-cluster:5122"]`
     expect(await ask(resource(3, joining))).toMatch(/^0 .* The server was not started/)
     expect(await ask(resource(1))).toMatch(/^0 /)
+    const operated = (env: string, config = '') =>
+      ask(resource(1, config).replace('false', 'true').replace('replicas: 1', `env: [${env}]`))
+    const refused =
+      /^5 .* restate-operator would not provision .*:3: cluster.autoProvision needs auto-provision = false/
+    expect(await operated('')).toMatch(refused)
+    expect(await operated('', manual)).toMatch(/^0 /)
+    expect(await operated('{ name: RESTATE_AUTO_PROVISION, value: "false" }')).toMatch(/^0 /)
+    expect(await operated('{ name: RESTATE_AUTO_PROVISION, value: "true" }', manual)).toMatch(refused)
     expect(await ask(resource(1, 'worker.snapshots.destination = "file:///snap"'))).toMatch(
       /^5 .* refused at the start/,
     )

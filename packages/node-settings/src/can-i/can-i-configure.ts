@@ -122,6 +122,7 @@ const rules: Readonly<Record<SettingProblem['rule'], SettingRule>> = {
   'version-unsupported': { rank: 2, answer: 'no', canBeAccepted: true },
   'cut-off-from-data': { rank: 2, answer: 'no', canBeAccepted: true },
   'cluster-splits': { rank: 2, answer: 'no', canBeAccepted: true },
+  'operator-refuses': { rank: 2, answer: 'no', canBeAccepted: true },
   'key-ignored': { rank: 3, answer: 'no', canBeAccepted: true },
   'value-ignored': { rank: 3, answer: 'no', canBeAccepted: true },
   'not-finished': { rank: 4, answer: 'unknown', canBeAccepted: false },
@@ -163,6 +164,8 @@ const becauseOf = (
       return 'the node would be cut off from its data'
     case 'cluster-splits':
       return 'the nodes may not form one cluster'
+    case 'operator-refuses':
+      return 'restate-operator would not provision the cluster'
     case 'key-ignored':
     case 'value-ignored':
       return `${restate} ignores ${share(ignored)}`

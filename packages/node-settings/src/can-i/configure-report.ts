@@ -40,6 +40,7 @@ export interface SettingProblem {
     | 'version-unsupported'
     | 'cut-off-from-data'
     | 'cluster-splits'
+    | 'operator-refuses'
     | 'key-ignored'
     | 'value-ignored'
     | 'node-name-unknown'

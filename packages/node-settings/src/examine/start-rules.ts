@@ -4,6 +4,7 @@
  * @packageDocumentation
  */
 
+import { hasAbility, restateDurationMs } from '@restate-preflight/core/helpers'
 import type { SettingProblem } from '../can-i/configure-report.ts'
 import { settingProblem } from '../can-i/examination.ts'
 import { openPart } from '../read/launch.ts'
@@ -12,7 +13,7 @@ import { byId, type SettingsById } from '../read/setting.ts'
 
 /** Why servers with these settings would exit at their start, or would not form one cluster. */
 export const startProblems = (
-  { settings, environment, replicas }: Configuration,
+  { settings, environment, replicas, refusedProvision }: Configuration,
   dumped: SettingsById,
   version: string,
 ): readonly SettingProblem[] => {
@@ -33,8 +34,21 @@ export const startProblems = (
         details: [advice],
       })
     })
-  return [...refusals, ...replicaProblems(replicas, given, start)]
+  return [...refusals, ...replicaProblems(replicas, given, start), ...findOperatorProblems(refusedProvision)]
 }
+
+const findOperatorProblems = (field: Configuration['refusedProvision']): readonly SettingProblem[] =>
+  field === undefined
+    ? []
+    : [
+        settingProblem('operator-refuses', 'cluster.autoProvision needs auto-provision = false', {
+          ...field,
+          key: 'autoProvision',
+          details: [
+            'Set auto-provision = false in spec.config, or give RESTATE_AUTO_PROVISION the value "false" in spec.compute.env. The operator no longer checks this once it has provisioned the cluster.',
+          ],
+        }),
+      ]
 
 /** Replicas share their settings, so they only form one cluster if none provisions itself and all can find the others. */
 const replicaProblems = (
@@ -91,7 +105,7 @@ const snapshots: Rule = (start) => {
     return ['worker.snapshots.snapshot-interval', 'worker.snapshots.snapshot-interval-num-records'].flatMap(
       (interval) =>
         refuseIf(
-          hasRole(start, 'worker') && start.value(interval) !== undefined,
+          hasRole(start, 'worker') && isScheduled(start.value(interval), start.version),
           interval,
           `Periodic snapshots need a destination. Set ${id}, or remove the interval.`,
         ),
@@ -107,6 +121,9 @@ const snapshots: Rule = (start) => {
     ...(url.startsWith('s3') ? plainHttp(start, 'worker.snapshots', id) : []),
   ]
 }
+
+const isScheduled = (value: string | undefined, version: string): boolean =>
+  value !== undefined && !(hasAbility(version, 'default-snapshots') && restateDurationMs(value) === 0)
 
 const bucket =
   /^(?:s3a?|gs|az|adl|azure|abfss?):\/\/[^/]|^https:\/\/[^/]*(?:amazonaws\.com|r2\.cloudflarestorage\.com|core\.windows\.net|fabric\.microsoft\.com|set-at-start)(?:[:/]|$)/

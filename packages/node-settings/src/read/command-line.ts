@@ -104,7 +104,8 @@ const settingOfFlag: ReadonlyMap<string, string> = new Map([
   ['--node-location', 'location'],
   ['--allow-bootstrap', 'auto-provision'],
   ['--bootstrap-num-partitions', 'default-num-partitions'],
-  ...`advertised-address advertised-host auto-provision base-dir bind-address bind-ip bind-port cluster-name default-num-partitions
+  ...`advertised-address advertised-addresses advertised-host auto-provision base-dir bind-address bind-ip bind-port cluster-name
+    ctrl-advertised-address ctrl-advertised-addresses ctrl-advertised-host default-num-partitions
     force-node-id listen-mode location log-disable-ansi-codes log-filter log-format node-name roles shutdown-timeout tracing-endpoint
     tracing-filter tracing-json-path tracing-runtime-endpoint tracing-services-endpoint use-random-ports`
     .split(/\s+/)

@@ -79,8 +79,14 @@ const operatorLaunch = (cluster: Located): Launch => {
     RESTATE_BASE_DIR: { ...cluster, text: '/restate-data' },
     RESTATE_CONFIG: config && { ...config, text: configPath },
   })
+  const field = at(cluster, 'spec', 'cluster', 'autoProvision')
+  const variable = itemsOf(at(compute, 'env')).find(
+    (entry) => at(entry, 'name')?.text === 'RESTATE_AUTO_PROVISION',
+  )
   return {
     ...containerLaunch(compute, { before }),
+    operator:
+      field?.text?.toLowerCase() === 'true' ? { field, variable: at(variable, 'value')?.text } : undefined,
     image: at(compute, 'image'),
     replicas: at(compute, 'replicas'),
     mounted: (path) => (path === configPath ? config : undefined),

@@ -9,6 +9,8 @@ export interface Launch {
   readonly variables: readonly Variable[]
   /** The flags that have no variable. */
   readonly switches?: readonly string[]
+  /** Set if restate-operator is to provision the cluster: the field that says so, and the value of `RESTATE_AUTO_PROVISION` if it is written out. */
+  readonly operator?: { readonly field: Located; readonly variable: string | undefined } | undefined
   /** How many servers start with these settings. */
   readonly replicas?: Located | undefined
   /** The image of its container. */

@@ -13,6 +13,8 @@ import { bytesOf, limits, pipedBytes, stdin, textOf } from './settings-file.ts'
 export interface Configuration extends Toml, Pick<Launch, 'switches' | 'replicas' | 'image' | 'fix'> {
   /** The variables of all programs. */
   readonly environment?: ReadonlyMap<string, string | undefined>
+  /** The field `autoProvision` of a RestateCluster that restate-operator refuses to provision. */
+  readonly refusedProvision?: Launch['replicas']
   readonly notes: readonly string[]
 }
 
@@ -46,6 +48,13 @@ interface Options {
   readonly input?: AsyncIterable<Buffer>
 }
 
+/**
+ * The operator does not see variables from references, or flags. Source: `validate_config_for_provisioning` in
+ * `src/controllers/restatecluster/reconcilers/provisioning.rs` of restate-operator 3.4.3.
+ */
+const leavesProvisioning = (variable: string | undefined, keys: Toml['settings']): boolean =>
+  (variable?.toLowerCase() ?? byId(keys).get('auto-provision')?.text) === 'false'
+
 const configurationOf = (
   given: Toml | undefined,
   launches: readonly Launch[],
@@ -57,7 +66,13 @@ const configurationOf = (
   const all = [...keys, ...variables.settings].map((setting) =>
     accept.includes(setting.key) ? setting : { ...setting, key: shownKey(setting) },
   )
-  const { switches = [], replicas, image, fix } = launches.find(({ mounted }) => mounted !== undefined) ?? {}
+  const {
+    switches = [],
+    replicas,
+    image,
+    fix,
+    operator,
+  } = launches.find(({ mounted }) => mounted !== undefined) ?? {}
   const excess = all[limits.values]
   if (excess !== undefined) throw pastLimit(excess.file, limits, limits.values, 'settings')
   const last = byId(all)
@@ -76,6 +91,8 @@ const configurationOf = (
     switches,
     replicas,
     image,
+    ...(operator !== undefined &&
+      !leavesProvisioning(operator.variable, keys) && { refusedProvision: operator.field }),
     ...(fix !== undefined && { fix }),
     environment: new Map(environment.map(({ key, text }) => [key, text])),
     notes: [
