@@ -182,7 +182,13 @@ runs:
           echo "::error title=restate-preflight::This action needs node and npm. Run actions/setup-node before it."
           exit 2
         fi
-        node "$ACTION_FOLDER/action/install.mjs"
+        log=$RUNNER_TEMP/restate-preflight-install.log
+        node "$ACTION_FOLDER/action/install.mjs" 2>&1 | tee "$log" || {
+          code=$?
+          grep -q 'libatomic\.so' "$log" || exit "$code"
+          echo "::error title=restate-preflight::Node.js 26 needs libatomic.so.1, which this runner lacks. Add the package libatomic1 (Debian, Ubuntu) or libatomic (RHEL) to its image, or run 'sudo apt-get update && sudo apt-get install -y libatomic1' in an earlier step."
+          exit 2
+        }
     - id: check
       shell: bash
       env:

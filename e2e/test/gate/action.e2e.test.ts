@@ -56,6 +56,18 @@ describe('the action', () => {
     expect([exitCode, results.get('install')?.get('folder'), logs['install']]).toEqual([0, folder, ''])
   })
 
+  it('names the package that Node.js lacks on the runner', async () => {
+    const folder = await mkdtemp(fixture('runner-'))
+    const error = 'node: error while loading shared libraries: libatomic.so.1: cannot open shared object file'
+    await writeFile(join(folder, 'node'), `#!/bin/sh\necho '${error}' >&2\nexit 127`, { mode: 0o755 })
+    const job = { cwd: folder, env: { PATH: `${folder}:${process.env['PATH']}` } }
+    const { exitCode, logs } = await runAction(action, {}, inject('installation'), { job })
+    expect([exitCode, logs['install']]).toEqual([
+      2,
+      expect.stringMatching(/^::error .*apt-get install -y libatomic1/m),
+    ])
+  })
+
   it('passes for a healthy cluster and reports it', async () => {
     const { exitCode, outputs, summary, logs } = await run({
       from: recorded('healthy'),
