@@ -42,7 +42,7 @@ it('runs every proof and the long tests each week', () => {
   const proofs = stdout.match(/(?<=^ {2})\S+/gm) ?? []
   const scripts = globSync('*.{ts,sh}', { cwd: join(root, 'e2e/proofs') }).map((file) => parse(file).name)
   expect(proofs).toEqual(expect.arrayContaining(scripts))
-  expect(weekly('--list').stdout.trim().split('\n')).toEqual(['short', 'test:long', ...proofs])
+  expect(weekly('--list').stdout.trim().split('\n')).toEqual(['short', 'test:long', 'newest', ...proofs])
   const workflow = readFileSync(join(root, '.github/workflows/weekly.yml'), 'utf8')
   expect(workflow).toMatch(/\.ci\/weekly --list.*\.ci\/weekly \$\{\{ matrix\.step/s)
 })

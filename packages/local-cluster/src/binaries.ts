@@ -8,26 +8,37 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSy
 import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { skippedFor } from './skip.ts'
-import { type RunnableVersion, type ServerVersion, serverVersions, toolsVersion } from './versions.ts'
+import {
+  defaultVersion,
+  type RunnableVersion,
+  type ServerVersion,
+  serverVersions,
+  toolsVersion,
+  trialBuilds,
+} from './versions.ts'
 
 /** The path of the server binary for this platform. */
 export const serverBinary = (version: RunnableVersion): string => binary('restate-server', version)
 
 /** The path of the `restate` command for this platform. Later versions cannot pause or resume calls on Restate 1.6. */
 export const restateBinary = (server?: ServerVersion): string =>
-  binary('restate', server === '1.6.2' ? server : toolsVersion)
+  binary('restate', server === '1.6.2' ? server : findToolVersion('restate'))
 
 /** The path of restatectl for this platform. */
-export const restatectlBinary = (): string => binary('restatectl', toolsVersion)
+export const restatectlBinary = (): string => binary('restatectl', findToolVersion('restatectl'))
 
 /** Whether to skip tests that need this server. It prints the reason, or throws it if CI=true. */
 export const lacksServer = (version: RunnableVersion): boolean =>
   checksumOf('restate-server', version) === undefined &&
   skippedFor(noBuild('restate-server', version)) !== undefined
 
-/** The tested versions that run on this platform. */
+/** The tested versions that run on this platform, or else the trial build. */
 export const availableVersions = (): readonly ServerVersion[] =>
-  serverVersions.filter((version) => !lacksServer(version))
+  'restate-server' in trialBuilds
+    ? [defaultVersion]
+    : serverVersions.filter((version) => !lacksServer(version))
+
+const findToolVersion = (program: string): string => trialBuilds[program]?.version ?? toolsVersion
 
 type Checksums = Readonly<Record<string, Readonly<Record<string, string>>>>
 
@@ -39,7 +50,8 @@ const timeoutMs = 600_000
 const platform = (): string => `${process.platform}-${process.arch}`
 
 const checksumOf = (program: string, version: string): string | undefined =>
-  checksums[`${program}@${version}`]?.[platform()]
+  checksums[`${program}@${version}`]?.[platform()] ??
+  (trialBuilds[program]?.version === version ? trialBuilds[program].checksum : undefined)
 
 const noBuild = (program: string, version: string): string =>
   `checksums.json lists no build of ${program} ${version} for ${platform()}`
