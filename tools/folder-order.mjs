@@ -11,7 +11,7 @@ const folderOrder = {
   'packages/cluster':
     '* errors http transport metrics probes collect assemble metadata admin collectors deployments replay newer-server.ts open-cluster.ts',
   'packages/config':
-    'mistake.ts position file config-search.ts layers.ts duration.ts label.ts listen.ts namespace.ts parse-text.ts profiles.ts schedules validation * waivers',
+    'mistake.ts position file config-search.ts layers.ts merge.ts duration.ts label.ts listen.ts namespace.ts parse-text.ts profiles.ts schedules validation * waivers',
   'packages/core':
     'words secrets steps model error input facts snapshot versions checks metadata cluster members calls settings what-if advice outages evaluate lifecycle page *',
   'packages/deployments': '* rollback replay can-i verify',

@@ -1,5 +1,5 @@
 import type { Config } from '@restate-preflight/core'
-import { builtinProfiles, layersOf } from './profiles.ts'
+import { isBuiltinLayer, layersOf } from './profiles.ts'
 
 /**
  * The checks that the user has selected or required by name, in a place that has priority over `advisory`: on the command line, in a profile
@@ -14,11 +14,10 @@ export const countedChecks = (
   const at = layers.findIndex(({ advisory }) => advisory !== undefined)
   if (at < 0) return []
   const heirs = layers.slice(0, at)
-  const isBuiltin = Object.values(builtinProfiles).some((builtin) => builtin === layers[at])
   return [
     ...(selected ?? heirs.find(({ select }) => select !== undefined)?.select ?? []),
-    ...(heirs.find(({ policy }) => policy !== undefined)?.policy?.requiredChecks ?? []),
-    ...(isBuiltin ? requiredUnderChecks(config) : []),
+    ...(heirs.find(({ policy }) => policy?.requiredChecks !== undefined)?.policy?.requiredChecks ?? []),
+    ...(isBuiltinLayer(layers[at]) ? requiredUnderChecks(config) : []),
   ].filter(isName)
 }
 

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, resolve } from 'node:path'
+import { hasEntry } from './file/exists.ts'
 
 /**
  * The file that `$import` names: relative to the importing file, or else in an installed package, such as `@acme/rules/base.yaml`. The
@@ -9,7 +10,7 @@ import { dirname, resolve } from 'node:path'
  */
 export const locateImport = (name: string, importer: string): string => {
   const local = resolve(dirname(importer), name)
-  if (name.startsWith('.') || existsSync(local)) return local
+  if (name.startsWith('.') || hasEntry(local)) return local
   const folders = createRequire(importer).resolve.paths(name) ?? []
   const installed = folders.map((folder) => resolve(folder, name)).find(existsSync)
   if (installed === undefined && name.startsWith('@'))

@@ -1,5 +1,6 @@
 export { parseDuration, parsePeriod } from './duration.ts'
 export { type FileLimits, checkJsonLimits, mebibyte, pastLimit } from './file/limits.ts'
+export { hasEntry } from './file/exists.ts'
 export { readAtMost } from './file/read-file.ts'
 export { isLoopback, type Listen, parseListen } from './listen.ts'
 export {
@@ -13,7 +14,8 @@ export {
 export { nearestWord } from '@restate-preflight/core/host'
 export { builtinProfiles, profileNames, profileOf } from './profiles.ts'
 export { resolveSettings } from './resolve-settings.ts'
-export { type Rhythm, schedulesOf } from './schedules/schedules.ts'
+export { mergeSchedules } from './schedules/merge-schedules.ts'
+export { type Rhythm, type ScheduledProfile, schedulesOf } from './schedules/schedules.ts'
 export {
   serveDefaults,
   type ServeFlags,

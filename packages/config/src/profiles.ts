@@ -1,5 +1,6 @@
 import { type Config, PreflightError } from '@restate-preflight/core'
 import type { ProfileConfig } from '@restate-preflight/core/host'
+import { mergeLevels } from './merge.ts'
 import { suggestion } from './mistake.ts'
 
 /** The built-in profiles. */
@@ -25,17 +26,17 @@ export const profileNames = ({ profiles = {} }: Config): readonly string[] =>
   [...new Set([...Object.keys(builtinProfiles), ...Object.keys(profiles)])].sort()
 
 /**
- * A profile with its inherited settings. Its own settings have priority. Lists are replaced, not merged.
+ * A profile with its inherited settings. Its own settings override them by key, also within `policy`.
  * @throws PreflightError RP1003 if the profile does not exist.
  */
-export const profileOf = (name: string, config: Config): Omit<ProfileConfig, 'extends'> =>
-  // In a TypeScript configuration, a setting can be undefined. It is then inherited, like a missing one.
-  Object.fromEntries(
-    layersOf(name, config)
-      .toReversed()
-      .flatMap((layer) => Object.entries(layer))
-      .filter(([key, value]) => key !== 'extends' && value !== undefined),
-  )
+export const profileOf = (name: string, config: Config): Omit<ProfileConfig, 'extends'> => {
+  const { extends: _base, ...settings } = mergeLevels(['profiles', name], layersOf(name, config).toReversed())
+  return settings
+}
+
+/** Whether a level of a profile is built in, and not written by the user. */
+export const isBuiltinLayer = (layer: ProfileConfig | undefined): boolean =>
+  Object.values(builtinProfiles).some((builtin) => builtin === layer)
 
 /**
  * A profile, followed by those that it inherits from. By default, it extends the built-in profile with its name.

@@ -17,7 +17,8 @@ import {
 import type { LoadedConfig } from './load-config.ts'
 import { outageLimitsOf } from './outage-limits.ts'
 import { asText } from './parse-text.ts'
-import { gateOfProfile, isAuditProfile, profileOf } from './profiles.ts'
+import { gateOfProfile, isAuditProfile, isBuiltinLayer, layersOf, profileOf } from './profiles.ts'
+import { mergeSchedules } from './schedules/merge-schedules.ts'
 import { type ConfigKey, type SettingRow, settingTable } from './setting-table.ts'
 import {
   type SettingFlags,
@@ -73,6 +74,12 @@ export const resolveSettings = (input: SettingsInput): Settings => {
       value: readCheckSettings(config.checks ?? {}),
       origin: config === loaded.config ? (config.checks ? inFile : 'default') : sections.cluster.origin,
     },
+    schedules: {
+      value: mergeSchedules(config, cluster),
+      origin:
+        writtenAt('cluster.schedules', sections)?.origin ??
+        ((config.serve?.schedules ?? config.serve?.interval) === undefined ? 'default' : inFile),
+    },
     outageLimits: {
       value: outageLimitsOf(config),
       origin: config.outages === undefined ? 'default' : inFile,
@@ -88,6 +95,7 @@ export const resolveSettings = (input: SettingsInput): Settings => {
   const settings = Object.entries(decided)
   const listedBy = (name: 'select' | 'skip') =>
     givenLayers(settingTable[name], flags, reader).some((layer) => layer !== undefined) ? 'caller' : 'profile'
+  const selecting = layersOf(profileName.value, config).find(({ select }) => select !== undefined)
   return {
     ...Object.fromEntries(settings.map(([name, { value }]) => [name, value])),
     usesKubernetes,
@@ -95,6 +103,7 @@ export const resolveSettings = (input: SettingsInput): Settings => {
     gate: gateOfProfile(profileName.value, config),
     isAudit: isAuditProfile(profileName.value, config),
     listedBy: { select: listedBy('select'), skip: listedBy('skip') },
+    hasBuiltinSelection: listedBy('select') === 'profile' && isBuiltinLayer(selecting),
     counted: countedChecks(
       profileName.value,
       config,

@@ -8,10 +8,12 @@ import { readAtMost } from './file/read-file.ts'
 import { isLabel } from './label.ts'
 import { isLoopback, type Listen, parseListen } from './listen.ts'
 import type { LoadedConfig } from './load-config.ts'
+import { defaultInterval } from './schedules/merge-schedules.ts'
 
 /** The effective settings of `serve`. */
 export interface ServeSettings {
-  readonly intervalMs: number
+  /** The value of `--interval`, a valid duration. */
+  readonly interval?: string | undefined
   readonly listen: Listen
   /** Null if the gRPC health service is not served. */
   readonly grpc: Listen | null
@@ -39,7 +41,7 @@ export interface Webhook {
 }
 
 /** The defaults, as they would be written in a configuration. */
-export const serveDefaults = { interval: '1m', listen: '127.0.0.1:9122' } as const
+export const serveDefaults = { interval: defaultInterval, listen: '127.0.0.1:9122' } as const
 
 export interface ServeFlags {
   readonly interval?: string | undefined
@@ -62,13 +64,9 @@ export const serveSettings = (
   const at = (path: string) => resolve(directory, path)
   const token =
     env['RESTATE_PREFLIGHT_TOKEN']?.trim() || (serve.tokenFile && tokenIn(at(serve.tokenFile))) || null
+  if (flags.interval !== undefined) valid('--interval', flags.interval, parseDuration, defaultInterval)
   const settings: ServeSettings = {
-    intervalMs: valid(
-      '--interval',
-      flags.interval ?? serve.interval ?? serveDefaults.interval,
-      parseDuration,
-      '1m',
-    ),
+    interval: flags.interval,
     listen: valid(
       '--listen',
       flags.listen ?? serve.listen ?? serveDefaults.listen,

@@ -7,6 +7,7 @@ import {
 } from '@restate-preflight/core/host'
 import type { OutageLimit } from '@restate-preflight/core/model'
 import { asConcurrency, failOnUnknownWords, failOnWords } from './parse-text.ts'
+import type { ScheduleTable } from './schedules/merge-schedules.ts'
 import * as types from './value-types.ts'
 
 /** Where a setting comes from. */
@@ -108,6 +109,8 @@ export const settingTable = {
     keys: ['cluster.ingress'],
     default: {},
   }),
+  /** When `serve` runs each profile for the cluster, unless its command line changes that. */
+  schedules: row(types.plain<ScheduleTable>(), { keys: ['cluster.schedules'], default: {} }),
   select: row(types.texts, { keys: ['profile.select'], flag: 'select', default: [] }),
   skip: row(types.texts, { keys: ['profile.skip'], flag: 'skip', default: [] }),
   /** Checks whose findings are shown but do not count. */

@@ -25,6 +25,8 @@ export interface Settings extends RowValues {
   readonly isAudit: boolean
   /** Whether a list comes from the profile, or from a flag or variable that replaces it. */
   readonly listedBy: Readonly<Record<'select' | 'skip', 'profile' | 'caller'>>
+  /** Whether `select` comes from a built-in profile. It then names plugins that the configuration may have left out. */
+  readonly hasBuiltinSelection: boolean
   /** The names of all clusters in the configuration. */
   readonly clusterNames: readonly string[]
   /** Why the selected cluster cannot be read: environment variables in its configuration are not set. */

@@ -45,6 +45,9 @@ describe('resolveSettings', () => {
       environment: null,
       gate: null,
       isAudit: false,
+      hasBuiltinSelection: false,
+      withholdsToken: false,
+      schedules: { default: '1m' },
       listedBy: { select: 'profile', skip: 'profile' },
       proxy: null,
       profile: 'default',
@@ -192,16 +195,13 @@ describe('profiles', () => {
     expect(resolved({ profile: 'night', file: { profiles: { night } } }).failOn).toBe('medium')
   })
 
-  it('inherit a policy as a whole, with ages in milliseconds', () => {
+  it('inherit a policy by key, with ages in milliseconds', () => {
     const profiles = {
       gate: { policy: { maxFindings: { low: 3 }, minCoverage: 0.9, maxAge: '1h' } },
       stricter: { extends: 'gate', policy: { minCoverage: 1 } },
     } as const
-    const of = (profile: string) => {
-      return resolved({ profile, file: { profiles } }).policy
-    }
-    expect(of('gate')).toEqual({ maxFindings: { low: 3 }, minCoverage: 0.9, maxAgeMs: 3_600_000 })
-    expect(of('stricter')).toEqual({ minCoverage: 1 })
+    const { policy } = resolved({ profile: 'stricter', file: { profiles } })
+    expect(policy).toEqual({ maxFindings: { low: 3 }, minCoverage: 1, maxAgeMs: 3_600_000 })
   })
 
   it('decide whether costly checks run: of the built-in profiles, only audit wants them', () => {

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { cronMistakes, schedulesOf } from '../src/schedules/schedules.ts'
 import { configMistakes } from '../src/validation/config-schema.ts'
 
-const configWith = <T>(audit: T) => ({ serve: { schedules: { audit } } })
+const configWith = <T>(audit: T) => ({ serve: { schedules: { default: 'off', audit } } })
 
 const timesOf = async (text: string, after: string, length: number): Promise<readonly string[]> => {
   const [schedule] = await schedulesOf(configWith(text), null)
@@ -77,4 +77,48 @@ it('goes on when the clocks change by half an hour', async () => {
     '04-03T16:30',
     '04-04T16:30',
   ])
+})
+
+const [minute, hour] = [60_000, 3_600_000]
+
+it.for([
+  [{}, {}, {}, { default: minute }],
+  [{ schedules: { audit: '1h' } }, {}, {}, { default: minute, audit: hour }],
+  [{ interval: '5m', schedules: { audit: '1h' } }, {}, {}, { default: 5 * minute, audit: hour }],
+  [{ interval: '5m', schedules: { default: '2m' } }, {}, {}, { default: 2 * minute }],
+  [{ interval: '5m' }, { audit: '1h' }, {}, { default: 5 * minute, audit: hour }],
+  [{ schedules: { audit: '1h' } }, { default: '2h' }, {}, { audit: hour, default: 2 * hour }],
+  [{ schedules: { audit: '1h' } }, { audit: 'off' }, {}, { default: minute }],
+  [{ schedules: { default: 'off', audit: '1h' } }, {}, {}, { audit: hour }],
+  [{ schedules: { default: 'off' } }, { default: '2m' }, {}, { default: 2 * minute }],
+  [
+    { schedules: { audit: '1h' } },
+    { default: '2m' },
+    { interval: '5m' },
+    { default: 5 * minute, audit: hour },
+  ],
+  [{ schedules: { default: 'off' } }, {}, { interval: '5m' }, { default: 5 * minute }],
+  [{ schedules: { audit: '1h' } }, {}, { profile: 'pre-deploy' }, { 'pre-deploy': minute, audit: hour }],
+  [{ schedules: { audit: '1h' } }, {}, { profile: 'audit' }, { audit: minute }],
+  [{ schedules: { default: 'off', audit: '1h' } }, {}, { profile: 'audit' }, { audit: hour }],
+  [
+    { schedules: { default: 'off', audit: '1h' } },
+    {},
+    { profile: 'default' },
+    { default: minute, audit: hour },
+  ],
+] as const)(
+  'combines %j, the schedules %j of the cluster and the command line %j, the most frequent first',
+  async ([serve, schedules, commandLine, expected]) => {
+    const config = { serve, clusters: { shop: { addresses: ['a'], schedules } } }
+    expect(configMistakes(config)).toEqual([])
+    expect(await schedulesOf(config, 'shop', commandLine)).toEqual(
+      Object.entries(expected).map(([profile, intervalMs]) => ({ profile, intervalMs })),
+    )
+  },
+)
+
+it('refuses a cluster that would never be checked', async () => {
+  const config = { clusters: { shop: { addresses: ['a'], schedules: { default: 'off' } } } }
+  await expect(schedulesOf(config, 'shop')).rejects.toThrow('All schedules of the cluster shop are off')
 })

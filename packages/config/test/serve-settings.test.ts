@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
 import type { ServeConfig } from '@restate-preflight/core/host'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { schedulesOf, parseListen, serveSettings } from '../src/index.ts'
+import { parseListen, serveSettings } from '../src/index.ts'
 import { configMistakes } from '../src/validation/config-schema.ts'
 
 let directory: string
@@ -34,7 +34,6 @@ const codeOf = (action: () => unknown): string | undefined => {
 describe('the settings of serve', () => {
   it('have documented defaults', () => {
     expect(settings({})).toEqual({
-      intervalMs: 60_000,
       listen: { host: '127.0.0.1', port: 9122 },
       grpc: null,
       token: null,
@@ -60,7 +59,7 @@ describe('the settings of serve', () => {
       { interval: '10s', listen: '[::1]:2' },
       { RESTATE_PREFLIGHT_TOKEN: 'other' },
     )
-    expect([all.intervalMs, all.listen, all.token]).toEqual([10_000, { host: '::1', port: 2 }, 'other'])
+    expect([all.interval, all.listen, all.token]).toEqual(['10s', { host: '::1', port: 2 }, 'other'])
   })
 
   it.each<[string, ServeConfig, string | undefined]>([
@@ -131,21 +130,6 @@ it('names in schedules and webhooks are validated, and a header value is never s
     'serve.alerts.0.headers.Authorization',
   ])
   expect(JSON.stringify(mistakes)).not.toContain('secret')
-})
-
-it('the schedules of a cluster replace the common ones, and the most frequent one is first', async () => {
-  const config = {
-    clusters: {
-      shop: { addresses: ['a'], schedules: { audit: '1h', default: '30s' } },
-      mail: { addresses: ['b'] },
-    },
-    serve: { schedules: { audit: '5m' } },
-  } as const
-  expect(await schedulesOf(config, 'shop')).toEqual([
-    { profile: 'default', intervalMs: 30_000 },
-    { profile: 'audit', intervalMs: 3_600_000 },
-  ])
-  expect(await schedulesOf(config, 'mail')).toEqual([{ profile: 'audit', intervalMs: 300_000 }])
 })
 
 it.each([

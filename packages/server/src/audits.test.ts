@@ -44,7 +44,10 @@ it(
       runs.push(report.run.id)
     }
     const shop = watchedClusterOf('shop', history, () => reportOf('shop'))
-    const [rhythm] = await schedulesOf({ serve: { schedules: { audit: '0 3 29 2 * Europe/Berlin' } } }, null)
+    const [rhythm] = await schedulesOf(
+      { serve: { schedules: { default: 'off', audit: '0 3 29 2 * Europe/Berlin' } } },
+      null,
+    )
     const check = vi.fn(() => reportOf('shop'))
     const schedules = [shop.schedules[0], { ...shop.schedules[0], ...rhythm, check }] as const
     await using server = await started(history, { explain, settings, clusters: [{ ...shop, schedules }] })

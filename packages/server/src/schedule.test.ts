@@ -99,7 +99,7 @@ it('goes on after a turn that rejects', async () => {
 
 /** Starts a task with a cron expression, and collects the times of its turns. */
 const scheduleAt = async (audit: string, lastRunAt?: string, startsAtOnce = false) => {
-  const [rhythm] = await schedulesOf({ serve: { schedules: { audit } } }, null)
+  const [rhythm] = await schedulesOf({ serve: { schedules: { default: 'off', audit } } }, null)
   const starts: string[] = []
   const lastRunOf = () => (lastRunAt === undefined ? undefined : Date.parse(lastRunAt))
   const scheduler = localScheduler({ signal: new AbortController().signal, log: () => {}, lastRunOf })

@@ -10,6 +10,7 @@ import { databaseAlert } from './alerts/own-alerts.ts'
 import { receiversOf } from './alerts/receivers.ts'
 import { auditsOf } from './audits.ts'
 import type { ServeClock } from './clock.ts'
+import { describeSchedules } from './describe-schedules.ts'
 import { maxAgeIn, outlineOf, type Outlines } from './fleet/outline.ts'
 import { type FleetMember, membersIn } from './fleet/roster.ts'
 import type { SchedulerHost } from './fleet/scheduler-host.ts'
@@ -178,6 +179,7 @@ export const serve = async (input: ServeInput): Promise<void> => {
   })
   scheduler = shared ?? local
   const start = async () => {
+    for (const line of describeSchedules(setup.clusters)) log(line)
     if (!isShared) lastRuns = await showLastCronRuns(context(), setup.clusters)
     const now = context()
     for (const { host } of receivers) self.count('alert_failures', host, 0)

@@ -25,10 +25,7 @@ export const watchTasks = (
   { clusters, settings }: Setup,
   activeMs: () => number,
 ): readonly Task[] => {
-  const shortestMs = Math.min(
-    settings.intervalMs,
-    ...clusters.map(({ schedules }) => schedules[0].intervalMs),
-  )
+  const shortestMs = Math.min(...clusters.map(({ schedules }) => schedules[0].intervalMs))
   const tickMs = Math.min(shortestMs / 2, 10_000)
   // Workers with other clusters have tasks of their own.
   const clustersId = stableId(...clusters.map(({ key }) => key))

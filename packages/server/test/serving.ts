@@ -10,7 +10,6 @@ import { serve, type ServeInput } from '../src/serve.ts'
 import type { WatchedCluster, Setup } from '../src/setup.ts'
 
 export const settings: ServeSettings = {
-  intervalMs: 200,
   listen: { host: '127.0.0.1', port: 0 },
   grpc: null,
   token: null,
@@ -53,7 +52,7 @@ export const watchedClusterOf = (
   schedules: [
     {
       profile: 'default',
-      intervalMs: settings.intervalMs,
+      intervalMs: 200,
       timeoutMs,
       variant: '',
       failsOn: () => true,

@@ -35,6 +35,7 @@ export default class ConfigPrint extends PreflightCommand {
       pluginDirectory: _directory,
       importDirectories: _imports,
       gate: _gate,
+      hasBuiltinSelection: _selection,
       withholdsToken: _withholds,
       listedBy: _listedBy,
       clusterNames: _names,

@@ -2,6 +2,7 @@ import {
   applyClusterChecks,
   formatPath,
   type LoadedConfig,
+  mergeSchedules,
   type RowName,
   serveDefaults,
   settingRows,
@@ -105,6 +106,7 @@ export const inColumns = (rows: readonly PrintedSetting[]): string => {
 export const shownServe = ({ serve = {} }: Config): object => ({
   ...serveDefaults,
   ...serve,
+  schedules: mergeSchedules({ serve }, null),
   alerts: (serve.alerts ?? []).map((alert) =>
     'url' in alert ? { ...alert, url: withoutPath(alert.url) } : alert,
   ),

@@ -3,6 +3,7 @@ import { isRecord } from '@restate-preflight/core/host'
 import { durationWords, parseDuration } from '../duration.ts'
 import type { Mistake, Path } from '../mistake.ts'
 import type { Cron } from './cron.ts'
+import { defaultInterval, mergeSchedules } from './merge-schedules.ts'
 
 /** When something is repeated. */
 export interface Rhythm {
@@ -11,22 +12,51 @@ export interface Rhythm {
   readonly cron?: Cron | undefined
 }
 
-export const scheduleWords = `${durationWords}, or a cron expression such as \`0 3 * * * Europe/Berlin\``
+export const scheduleWords = `${durationWords}, a cron expression such as \`0 3 * * * Europe/Berlin\`, or off`
 
 /** Whether a text is meant as a cron expression. `cronMistakes` reports whether it is valid. */
 export const looksLikeCron = (text: string): boolean =>
   parseDuration(text) === null && /[*@]|TZ=|^\d\S*(?:\s+\S+){4}/u.test(text.trim())
 
-/** The schedules that a valid configuration has for a cluster, the most frequent first. Empty if it has none. */
+/** A profile, and when it runs. */
+export interface ScheduledProfile extends Rhythm {
+  readonly profile: string
+}
+
+/** What the command line of `serve` sets. It only changes the schedule `default`. */
+export interface RegularCheck {
+  /** The profile that runs in the place of `default`; undefined if the user has selected neither a profile nor checks. */
+  readonly profile?: string | undefined
+  /** A valid duration. */
+  readonly interval?: string | undefined
+}
+
+/**
+ * The schedules that a valid configuration has for a cluster, the most frequent first.
+ * @throws PreflightError RP1004 if all are off.
+ */
 export const schedulesOf = async (
-  { clusters, serve }: Config,
+  config: Config,
   cluster: string | null,
-): Promise<readonly (Rhythm & { readonly profile: string })[]> => {
-  const table = (cluster === null ? undefined : clusters?.[cluster]?.schedules) ?? serve?.schedules ?? {}
+  { profile: selected, interval }: RegularCheck = {},
+): Promise<readonly [ScheduledProfile, ...ScheduledProfile[]]> => {
+  const { default: configured = 'off', ...table } = mergeSchedules(config, cluster)
+  const regular = selected ?? 'default'
+  const { [regular]: own = 'off', ...rest } = table
+  // What the user has selected runs, also if `default` is off.
+  const fallback = selected === undefined ? 'off' : (config.serve?.interval ?? defaultInterval)
+  const time = interval ?? [configured, own].find((text) => text !== 'off') ?? fallback
   const schedules = await Promise.all(
-    Object.entries(table).map(async ([profile, text]) => ({ profile, ...(await rhythmOf(text)) })),
+    Object.entries({ [regular]: time, ...rest })
+      .filter(([, text]) => text !== 'off')
+      .map(async ([profile, text]) => ({ profile, ...(await rhythmOf(text)) })),
   )
-  return schedules.toSorted((a, b) => a.intervalMs - b.intervalMs)
+  const [first, ...others] = schedules.toSorted((a, b) => a.intervalMs - b.intervalMs)
+  if (first !== undefined) return [first, ...others]
+  const name = cluster === null ? 'the cluster' : `the cluster ${cluster}`
+  throw new PreflightError('RP1004', `All schedules of ${name} are off, so serve would never check it.`, {
+    fix: 'Give it a schedule, such as `default: 1m`, or remove it from the configuration.',
+  })
 }
 
 /** The invalid cron expressions in a configuration, which can have other errors too. */

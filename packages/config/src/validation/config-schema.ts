@@ -40,7 +40,10 @@ export const configMistakes = (value: unknown): readonly Mistake[] => [
 
 const text = acceptedText('a string', (value) => value.trim() !== '')
 const duration = acceptedText(durationWords, (value) => parseDuration(value) !== null)
-const schedule = acceptedText(scheduleWords, (value) => parseDuration(value) !== null || looksLikeCron(value))
+const schedule = acceptedText(
+  scheduleWords,
+  (value) => value === 'off' || parseDuration(value) !== null || looksLikeCron(value),
+)
 const wait = accepted(
   waitWords,
   (value) => (value === 0 || typeof value === 'string') && parseWait(value) !== null,
@@ -123,7 +126,7 @@ const cluster = settings<ClusterConfig>({
 
 const policy = settings<PolicyConfig>({
   maxFindings: settings({ low: count, medium: count, high: count, critical: count }),
-  requiredChecks: filledList(
+  requiredChecks: z.array(
     acceptedText('a check ID or a glob such as health/*', (value) =>
       /^[a-z0-9*?-]+\/[a-z0-9*?-]+$/.test(value),
     ),

@@ -38,7 +38,7 @@ export interface ConfigFile {
   readonly plugins?: readonly string[]
   /** Whether to load the built-in plugins. Default true. */
   readonly builtinPlugins?: boolean
-  /** With `all`, each custom check has `required: true`, unless `checks` sets it to false. With `true`, those about services only warn in `pre-deploy`, `maintenance` and the profiles that extend them. With `false`, none runs there. Default `all`. */
+  /** With `all`, each custom check has `required: true`, unless `checks` sets it to false. With `true`, those about services only warn in `pre-deploy`, `maintenance` and the profiles that extend them. With `false`, none runs there, and no gate asks those with `facts.step`. Default `all`. */
   readonly enforceCustomChecks?: boolean | 'all'
   /** Profiles by name. A profile with the name of a built-in profile extends it, unless `extends` names another. */
   readonly profiles?: { readonly [name: string]: ProfileConfig }
@@ -132,7 +132,7 @@ export interface ClusterConfig {
   readonly etcdMaxRequestBytes?: ByteSize
   /** If several `serve` processes share a database, only those with this `--label` check this cluster. Default: any of them. */
   readonly label?: string
-  /** The profiles with which `serve` checks this cluster, and when. Default: `serve.schedules`. */
+  /** The profiles with which `serve` checks this cluster, and when. They override `serve.schedules` by profile, and `off` removes one. */
   readonly schedules?: { readonly [profile: string]: string }
 }
 
@@ -146,9 +146,9 @@ export interface HistoryConfig {
 
 /** The settings of `serve`. */
 export interface ServeConfig {
-  /** How often a cluster without schedules is checked. Default `1m`. */
+  /** How often the profile `default` runs, unless `schedules` names it. Default `1m`. */
   readonly interval?: Duration
-  /** The profiles with which each cluster is checked, and when: `{ default: 1m, audit: '0 3 * * *' }`. Without a time zone, a cron expression uses UTC. Default: the profile `default` at `interval`. */
+  /** The profiles with which each cluster is checked, and when: `{ audit: '0 3 * * *' }`. Without a time zone, a cron expression uses UTC. The profile `default` also runs, unless it is `off`. */
   readonly schedules?: { readonly [profile: string]: string }
   /** Address of the dashboard and the HTTP endpoints. Addresses other than loopback need a token or `tls.ca`. Default `127.0.0.1:9122`. */
   readonly listen?: string
@@ -207,7 +207,7 @@ export interface ProfileConfig {
   readonly settle?: Duration | 0
   /** Timeout for the whole run. */
   readonly timeout?: Duration
-  /** Additional rules of the gate. They replace an inherited policy. */
+  /** Additional rules of the gate. They override the inherited rules by key. */
   readonly policy?: PolicyConfig
 }
 
@@ -215,11 +215,11 @@ export interface ProfileConfig {
 export interface PolicyConfig {
   /** Maximum number of findings with this severity or higher. */
   readonly maxFindings?: { readonly [S in Exclude<Severity, 'info'>]?: number }
-  /** IDs or globs of checks that must not be unknown. */
+  /** IDs or globs of checks that must not be unknown. The list replaces an inherited list. */
   readonly requiredChecks?: readonly string[]
   /** Minimum share of the applicable checks that could run, from 0 to 1. */
   readonly minCoverage?: number
-  /** Maximum age of a saved snapshot or report. Default: one hour if `gate` has a command to run, and otherwise none. */
+  /** Maximum age of a saved snapshot or report. Default: one hour in `gate`, and none in `check`. */
   readonly maxAge?: Duration
   /** Whether a run of `serve` or with `--record` is inconclusive if it cannot read the history, or cannot be recorded. In `maintenance`, it also applies to the comparison before a restart, and `true` also demands a run of the cluster. Default: set in `audit`, `maintenance` and the profiles that extend them. */
   readonly requireHistory?: boolean
@@ -227,7 +227,7 @@ export interface PolicyConfig {
 
 /** Settings of one check. */
 export interface CheckConfig {
-  /** Replaces the default severity of the check. Notes and other findings with a severity of their own keep it. */
+  /** Replaces the default severity of the check. If it is at least that default, it also raises all milder findings, including notes. Other findings with a severity of their own keep it. */
   readonly severity?: Severity
   /** Severities by message ID, such as `{ no-destination: high }`. They apply to every finding with that message. A custom check without messages has the ID `reported`. */
   readonly messages?: { readonly [id: string]: Severity }

@@ -49,7 +49,7 @@ export default class Serve extends PreflightCommand {
     ...acceptanceFlags,
     history: recordFlags.history,
     interval: Flags.string({
-      description: 'how often to check each cluster (default: 1m)',
+      description: 'how often to run the regular check; other schedules stay as configured (default: 1m)',
       helpValue: 'TIME',
     }),
     listen: Flags.string({
@@ -93,11 +93,9 @@ export default class Serve extends PreflightCommand {
         hasSelection: argv.length > 0 || flags.select !== undefined,
         settingsOf: (listedCluster, profile) =>
           onChosenCluster(
-            this.settingsOfWords(
-              loaded,
-              { ...flags, listedCluster },
-              profile === undefined ? argv : [profile],
-            ),
+            profile === undefined
+              ? this.settingsOfWords(loaded, { ...flags, listedCluster }, argv)
+              : this.settingsFrom(loaded, { ...flags, listedCluster, select: undefined }, profile),
           ),
         selection,
         history,

@@ -1,5 +1,6 @@
 import {
   type LoadedConfig,
+  type ScheduledProfile,
   schedulesOf,
   type ServeFlags,
   serveSettings,
@@ -22,7 +23,7 @@ export interface SetupInput {
   readonly flags: ServeFlags & SettingFlags & { readonly environment?: string | undefined }
   /** Whether the command line selects a profile or checks. */
   readonly hasSelection: boolean
-  /** The settings of a cluster. Without a profile, with what the command line selects. */
+  /** The settings of a cluster. They have what the command line selects, unless a profile is given. */
   readonly settingsOf: (cluster: string | undefined, profile?: string) => Settings
   /** The flags and arguments that can change the result of a check. */
   readonly selection: object
@@ -56,17 +57,19 @@ export const setupOf = async (input: SetupInput): Promise<Setup> => {
   })
   const watchedClusterOf = async (cluster: string | undefined): Promise<WatchedCluster> => {
     const common = settingsOf(cluster)
-    const configured =
-      input.hasSelection || flags.interval !== undefined
-        ? []
-        : await schedulesOf(loaded.config, common.cluster)
-    const [first = { settings: common, intervalMs: settings.intervalMs }, ...others] = configured.map(
-      ({ profile, ...rhythm }) => ({ settings: settingsOf(cluster, profile), ...rhythm }),
-    )
-    const scheduled = async (one: typeof first, readsTrimPoints: boolean) =>
-      scheduleOf({
-        ...one,
-        prepared: await preparedFor(one.settings),
+    const selected = input.hasSelection || common.profile !== 'default' ? common.profile : undefined
+    const [first, ...others] = await schedulesOf(loaded.config, common.cluster, {
+      profile: selected,
+      interval: settings.interval,
+    })
+    const resolveProfile = (profile: string): Settings =>
+      profile === common.profile ? common : settingsOf(cluster, profile)
+    const scheduled = async ({ profile, ...rhythm }: ScheduledProfile, readsTrimPoints: boolean) => {
+      const own = resolveProfile(profile)
+      return scheduleOf({
+        ...rhythm,
+        settings: own,
+        prepared: await preparedFor(own),
         readsTrimPoints,
         loaded,
         selection,
@@ -74,8 +77,9 @@ export const setupOf = async (input: SetupInput): Promise<Setup> => {
         now,
         tool,
       })
+    }
     const schedules: [Schedule, ...Schedule[]] = [
-      await scheduled(first, ![first, ...others].some((one) => one.settings.costly)),
+      await scheduled(first, ![first, ...others].some(({ profile }) => resolveProfile(profile).costly)),
     ]
     for (const other of others) schedules.push(await scheduled(other, false))
     return {
