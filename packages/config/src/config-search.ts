@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { basename, dirname, join, resolve, sep } from 'node:path'
+import { hasEntry } from './file/exists.ts'
 
 export type Environment = { readonly [name: string]: string | undefined }
 
@@ -53,7 +54,7 @@ export const planSearches = (cwd: string, env: Environment): readonly Search[] =
 
 /** The files that a search would open. */
 export const listCandidates = ({ folder, names }: Search): readonly string[] =>
-  names.map((name) => join(folder, name)).filter(existsSync)
+  names.map((name) => join(folder, name)).filter(hasEntry)
 
 /** The files that may contain the configuration of this folder itself. */
 export const configFilesIn = (folder: string): readonly string[] => [
@@ -76,13 +77,14 @@ export const findMisnamedFile = (folder: string): string | undefined => {
   return found && join(folder, found)
 }
 
-/** A file in a `.config` folder that loses to the used file, although that is not nearer. */
+/** A file that loses to the used file, although that is not nearer: in the same folder, or in a `.config` folder. */
 export const hiddenBy = (used: string, files: readonly string[]): string | undefined =>
   files
     .slice(files.indexOf(used) + 1)
     .find(
       (file) =>
-        basename(dirname(file)) === '.config' && !dirname(used).startsWith(dirname(dirname(file)) + sep),
+        dirname(file) === dirname(used) ||
+        (basename(dirname(file)) === '.config' && !dirname(used).startsWith(dirname(dirname(file)) + sep)),
     )
 
 const projectFolders = (start: string, home: string): readonly string[] => {

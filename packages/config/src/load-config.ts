@@ -10,10 +10,11 @@ import {
 } from './config-search.ts'
 import { withoutExtensions } from './file/extensions.ts'
 import type { FilesByPath } from './imports.ts'
-import { readConfig, searchConfig } from './read-config.ts'
+import { readConfig, refuseForeignManifest, searchConfig } from './read-config.ts'
 import { cronMistakes } from './schedules/schedules.ts'
 import type { Mistake } from './mistake.ts'
 import { type ConfigSource, formatPath, refusalOf } from './validation/refusal.ts'
+import { findUndecodedTexts } from './validation/undecoded-texts.ts'
 import { withoutMistakes } from './validation/without-mistakes.ts'
 import { withVariables } from './variables.ts'
 
@@ -114,6 +115,7 @@ const findConfig = async ({
     given === undefined
       ? await searchConfig(searches, { cwd, limitMs })
       : await readConfig(resolve(cwd, given), { cwd, limitMs })
+  if (parsed !== undefined) refuseForeignManifest(parsed, { cwd, limitMs })
   const misnamedFile = given === undefined ? findMisnamedFile(resolve(cwd)) : undefined
   const misnamed = misnamedFile === undefined ? {} : { misnamedFile }
   if (parsed === undefined)
@@ -135,6 +137,7 @@ const findConfig = async ({
   const unset = new Set(expanded.mistakes.map(({ path }) => formatPath(path)))
   const mistakes = [
     ...expanded.mistakes,
+    ...findUndecodedTexts(value),
     ...[...configMistakes(config), ...(await cronMistakes(config))].filter(
       ({ path }) => !unset.has(formatPath(path)),
     ),

@@ -6,6 +6,8 @@ import { pathToFileURL } from 'node:url'
 export const loadModule = async (file: string): Promise<unknown> => {
   const module = (await import(freshUrlOf(file))) as Record<string, unknown>
   if (!('default' in module)) throw new Error('it has no default export')
+  if (module['default'] === undefined || module['default'] === null)
+    throw new Error(`its default export is ${module['default']}`)
   return module['default']
 }
 

@@ -3,6 +3,7 @@ import { PreflightError } from '@restate-preflight/core'
 import { isRecord } from '@restate-preflight/core/host'
 import { withDeadline } from '@restate-preflight/engine'
 import { moduleName } from './config-search.ts'
+import { findDuplicateKey } from './file/duplicate-key.ts'
 import { configLimits, type FileLimits, checkJsonLimits } from './file/limits.ts'
 import { loadModule } from './load-module.ts'
 import { jsonFailure, loadFailure, type ParseFailure } from './position/parse-failure.ts'
@@ -58,6 +59,8 @@ export const parseConfig = async (
     const parse = extension === '.json' ? parseJson : (await import('./file/parse-yaml.ts')).parseYaml
     const parsed = parse(text, label, isManifest(file) ? manifestLimits : configLimits)
     if ('reason' in parsed) throw describeFailure(file, cwd, parsed)
+    const duplicate = extension === '.json' ? findDuplicateKey(text, source.root[0]) : undefined
+    if (duplicate !== undefined) throw describeFailure(file, cwd, duplicate)
     return {
       value: isManifest(file) && isRecord(parsed.value) ? parsed.value[moduleName] : parsed.value,
       source,

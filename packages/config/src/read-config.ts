@@ -1,11 +1,12 @@
-import { statSync } from 'node:fs'
+import { accessSync, constants, statSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { isRecord } from '@restate-preflight/core/host'
 import type { CosmiconfigResult, PublicExplorer } from 'cosmiconfig'
 import { listCandidates, moduleName, type Search } from './config-search.ts'
 import { createExplorer } from './explorer.ts'
-import { configLimits, pastLimit } from './file/limits.ts'
-import { readTextFile } from './file/read-file.ts'
+import { refuseBrokenLink } from './file/exists.ts'
+import { configLimits, mebibyte, pastLimit } from './file/limits.ts'
+import { readAtMost, readTextFile } from './file/read-file.ts'
 import { locateImport } from './import-path.ts'
 import { type FilesByPath, mergeFiles } from './imports.ts'
 import { isManifest, parseConfig, type ParsedFile, type ReadOptions, toConfigError } from './parse-config.ts'
@@ -34,10 +35,8 @@ export const searchConfig = async (
   options: ReadOptions,
 ): Promise<ParsedConfig | undefined> => {
   for (const search of searches) {
-    const candidates = listCandidates(search).filter(canHoldConfig)
+    const candidates = listUsable(search, options)
     if (candidates.length === 0) continue
-    // cosmiconfig skips a file that it may not read, and the gate would run without its rules.
-    for (const file of candidates) if (!isManifest(file)) readText(file, options)
     const names = candidates.map((file) => basename(file))
     const found = await explore(names, options, (explorer) => explorer.search(search.folder))
     if (found !== undefined) return found
@@ -62,11 +61,44 @@ export const readConfig = async (file: string, options: ReadOptions): Promise<Pa
   return parsed
 }
 
-/** A large package.json belongs to other tools. */
-const canHoldConfig = (file: string): boolean => {
-  const stats = statSync(file)
-  return stats.isFile() && !(isManifest(file) && stats.size > configLimits.bytes)
+/** cosmiconfig skips what it cannot read, and the gate would run without its rules. */
+const listUsable = (search: Search, options: ReadOptions): readonly string[] => {
+  const verify = <Result>(path: string, test: () => Result): Result => {
+    try {
+      return test()
+    } catch (cause) {
+      throw toConfigError(path, options.cwd, cause)
+    }
+  }
+  verify(search.folder, () => refuseBrokenLink(search.folder))
+  const candidates = listCandidates(search)
+  return candidates.filter((file) => {
+    // Next to a file of our own, a package.json that cannot be read is the problem of other tools.
+    if (isManifest(file) && candidates.length > 1 && !isReadableFile(file)) return false
+    return verify(file, () => {
+      refuseBrokenLink(file)
+      const stats = statSync(file)
+      if (!stats.isFile())
+        throw new Error(stats.isDirectory() ? 'it is a folder' : 'it is not a regular file')
+      if (isManifest(file) && stats.size > configLimits.bytes && !hasOwnSection(file)) return false
+      readText(file, options)
+      return true
+    })
+  })
 }
+
+const isReadableFile = (file: string): boolean => {
+  try {
+    accessSync(file, constants.R_OK)
+    return statSync(file).isFile()
+  } catch {
+    return false
+  }
+}
+
+/** Whether a package.json that is too large to be parsed has settings for this tool, and not only a dependency on it. */
+const hasOwnSection = (file: string): boolean =>
+  new RegExp(`"${moduleName}"\\s*:\\s*\\{`).test(readAtMost(file, 64 * mebibyte)?.toString() ?? '')
 
 const explore = async (
   names: readonly string[],
@@ -78,6 +110,7 @@ const explore = async (
   const loader = async (file: string): Promise<object | undefined> => {
     // The text from cosmiconfig would keep a byte order mark of UTF-8.
     const parsed = await parseConfig(file, readText(file, options), options)
+    if (opened.length > 0) refuseForeignManifest(parsed, options)
     const isEmpty = parsed.value === undefined && opened.length === 0
     if (!isEmpty && opened.push(file) > maxImports + 1)
       throw pastLimit(shortPath(opened[0] ?? file, options.cwd), configLimits, maxImports, 'imports')
@@ -90,6 +123,13 @@ const explore = async (
   } catch (cause) {
     throw toConfigError(opened[0] ?? '', options.cwd, cause)
   }
+}
+
+/** @throws PreflightError RP1005 if the user has named a package.json that has no settings for this tool. */
+export const refuseForeignManifest = ({ value, source }: ParsedFile, { cwd }: ReadOptions): void => {
+  if (value !== undefined || !isManifest(source.file)) return
+  const reason = `a file with this name must have its settings under the key "${moduleName}"`
+  throw toConfigError(source.file, cwd, new Error(reason))
 }
 
 const toLayers = ({ value, source }: ParsedFile, options: ReadOptions): Layers => {

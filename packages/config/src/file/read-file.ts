@@ -1,5 +1,6 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { decodeText } from '@restate-preflight/core/text'
+import { refuseBrokenLink } from './exists.ts'
 import { type FileLimits, mebibyte, pastLimit } from './limits.ts'
 import type { locatedYaml } from './located-yaml.ts'
 
@@ -7,10 +8,16 @@ import type { locatedYaml } from './located-yaml.ts'
  * Reads a text file. A carriage return alone ends a line, as in YAML.
  * @throws PreflightError RP1026, or the error of the file system.
  */
-export const readTextFile = (path: string, label: string, limits: FileLimits): string => {
+export const readTextFile = (
+  path: string,
+  label: string,
+  limits: FileLimits,
+  decode: (bytes: Uint8Array) => string = decodeText,
+): string => {
+  refuseBrokenLink(path)
   const bytes = readAtMost(path, limits.bytes)
   if (bytes === null) throw pastLimit(label, limits, limits.bytes / mebibyte, 'MiB')
-  return decodeText(bytes).replaceAll(/\r(?!\n)/g, '\n')
+  return decode(bytes).replaceAll(/\r(?!\n)/g, '\n')
 }
 
 /**

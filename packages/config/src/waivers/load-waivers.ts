@@ -1,8 +1,8 @@
-import { existsSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
 import { fileProblem } from '@restate-preflight/core/host'
 import type { WaiverSet } from '@restate-preflight/engine'
+import { hasEntry } from '../file/exists.ts'
 import { waiverLimits } from '../file/limits.ts'
 import { readTextFile } from '../file/read-file.ts'
 import type { LoadedConfig } from '../load-config.ts'
@@ -34,7 +34,7 @@ export const waiversPath = ({
   // A project with its configuration in `.config` can keep its waivers one level up.
   const folders =
     origin === 'search' && basename(directory) === '.config' ? [directory, dirname(directory)] : [directory]
-  return folders.map((folder) => resolve(folder, waiversFileName)).find(existsSync) ?? null
+  return folders.map((folder) => resolve(folder, waiversFileName)).find(hasEntry) ?? null
 }
 
 /**
@@ -54,9 +54,13 @@ export const loadWaivers = async (source: WaiverSource): Promise<WaiverSet | und
  * The text of a waiver file.
  * @throws PreflightError RP1013, or RP1026 if it is too large.
  */
-export const readWaiversText = (path: string, label: string): string => {
+export const readWaiversText = (
+  path: string,
+  label: string,
+  decode?: (bytes: Uint8Array) => string,
+): string => {
   try {
-    return readTextFile(path, label, waiverLimits)
+    return readTextFile(path, label, waiverLimits, decode)
   } catch (cause) {
     if (PreflightError.is(cause)) throw cause
     throw new PreflightError('RP1013', `${label}: ${fileProblem(cause)}`, { target: path, cause })
