@@ -1,6 +1,6 @@
-import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import {
+  hasEntry,
   readWaiversText,
   shortPath,
   waiversFileName,
@@ -10,21 +10,24 @@ import {
 } from '@restate-preflight/config'
 
 /** The waiver file that commands read and change. */
-export interface EditableWaivers {
+export interface WaiverFile {
   readonly path: string
   /** The file name for messages. */
   readonly label: string
-  /** Empty if the file does not exist yet. */
-  readonly text: string
+}
+
+/** The waiver file from `--waivers` or the configuration, or the one next to the configuration. It may not exist yet. */
+export const waiverFileOf = ({ directory, origin }: LoadedConfig, { waivers }: Settings): WaiverFile => {
+  const cwd = process.cwd()
+  const path = waiversPath({ cwd, directory, origin, file: waivers }) ?? resolve(directory, waiversFileName)
+  return { path, label: shortPath(path, cwd) }
 }
 
 /**
- * The waiver file from `--waivers` or the configuration, or the one next to the configuration. It may not exist yet.
+ * The text of a waiver file; empty if it does not exist yet.
  * @throws PreflightError RP1013 if it exists but cannot be read.
  */
-export const waiverFileOf = ({ directory, origin }: LoadedConfig, { waivers }: Settings): EditableWaivers => {
-  const cwd = process.cwd()
-  const path = waiversPath({ cwd, directory, origin, file: waivers }) ?? resolve(directory, waiversFileName)
-  const label = shortPath(path, cwd)
-  return { path, label, text: existsSync(path) ? readWaiversText(path, label) : '' }
-}
+export const readWaiverFile = (
+  { path, label }: WaiverFile,
+  decode?: (bytes: Uint8Array) => string,
+): string => (hasEntry(path) ? readWaiversText(path, label, decode) : '')

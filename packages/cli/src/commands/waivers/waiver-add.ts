@@ -6,9 +6,9 @@ import { leftToAccept, selectCluster, type Report } from '@restate-preflight/eng
 import { PreflightCommand } from '../../running/base-command.ts'
 import { checkIds } from '../../help/check-page.ts'
 import { acceptanceFlags, configFlags, connectionFlags, repeatable } from '../../flags/flags.ts'
-import { writeOutput } from '../../output/outputs.ts'
 import { loadConfiguredPlugins } from '../../plugins/configured-plugins.ts'
 import { readReport } from '../../connect/source.ts'
+import { changeWaivers } from './change-waivers.ts'
 import { waiverExpiryOf } from './expiry.ts'
 import { fieldsOf, findingOf, notesOn } from './finding-of.ts'
 import { waiverFileOf } from '../../settings/waiver-file.ts'
@@ -101,29 +101,30 @@ The waiver only applies to the cluster of the report. Without --from, it applies
     const context = { checkIds: checkIds(plugins), nowMs: now.getTime() }
     const report = flags.from === undefined ? undefined : await readReport(flags.from)
     const scope = report ? nameReportedCluster(report, flags.cluster) : await nameSelectedCluster(settings)
-    const { waivers } = selectCluster(readWaivers(file.text, file.label, context), { ...settings, ...scope })
-    const { subjects, notes } = subjectsOf(args.finding, flags, report, (saved) =>
-      leftToAccept(saved, waivers, now.toISOString()),
-    )
-    if (subjects.length === 0) return this.log(`${flags.from}: no findings are left to accept.`)
-    const taken = waivers.map(({ id }) => id)
-    const entries = named(subjects, taken, flags.id).map(({ id, ...subject }) => ({
-      id,
-      ...scope,
-      ...subject,
-      ...given('severity', flags.severity),
-      ...given('maxMagnitude', flags['max-magnitude']),
-      reason: flags.reason,
-      created: now.toISOString().replace(/\.\d+/, ''),
-      expires,
-      ...given('owner', flags.owner),
-      ...given('ticket', flags.ticket),
-    }))
-    writeOutput(withWaivers(file.text, file.label, entries, context), file.path)
-    this.log(
-      `${file.label}: added ${entries.map(({ id }) => id).join(', ')}, only for the cluster ${scope.cluster}, until ${expires}.`,
-    )
-    for (const note of notes) this.log(note)
+    const lines = await changeWaivers(file, (text) => {
+      const { waivers } = selectCluster(readWaivers(text, file.label, context), { ...settings, ...scope })
+      const { subjects, notes } = subjectsOf(args.finding, flags, report, (saved) =>
+        leftToAccept(saved, waivers, now.toISOString()),
+      )
+      if (subjects.length === 0)
+        return { text: null, lines: [`${flags.from}: no findings are left to accept.`] }
+      const taken = waivers.map(({ id }) => id)
+      const entries = named(subjects, taken, flags.id).map(({ id, ...subject }) => ({
+        id,
+        ...scope,
+        ...subject,
+        ...given('severity', flags.severity),
+        ...given('maxMagnitude', flags['max-magnitude']),
+        reason: flags.reason,
+        created: now.toISOString().replace(/\.\d+/, ''),
+        expires,
+        ...given('owner', flags.owner),
+        ...given('ticket', flags.ticket),
+      }))
+      const added = `${file.label}: added ${entries.map(({ id }) => id).join(', ')}, only for the cluster ${scope.cluster}, until ${expires}.`
+      return { text: withWaivers(text, file.label, entries, context), lines: [added, ...notes] }
+    })
+    for (const line of lines) this.log(line)
   }
 }
 

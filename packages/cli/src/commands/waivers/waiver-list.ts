@@ -7,7 +7,7 @@ import { parseOutputs, writeReport } from '../../output/outputs.ts'
 import { readReport } from '../../connect/source.ts'
 import { standardStreams } from '../../output/streams.ts'
 import { listedWaivers } from './listed-waivers.ts'
-import { waiverFileOf } from '../../settings/waiver-file.ts'
+import { readWaiverFile, waiverFileOf } from '../../settings/waiver-file.ts'
 
 export default class WaiverList extends PreflightCommand {
   static override summary = 'List waivers and their state.'
@@ -29,7 +29,7 @@ export default class WaiverList extends PreflightCommand {
     const file = waiverFileOf(loaded, settings)
     const { readWaiverSet } = await loadWaiverEditing()
     const now = new Date()
-    const all = readWaiverSet(file.text, file.label, {
+    const all = readWaiverSet(readWaiverFile(file), file.label, {
       checkIds: null,
       nowMs: now.getTime(),
     })

@@ -5,8 +5,8 @@ import { useByClock } from '@restate-preflight/engine'
 import { loadWaiverEditing } from '@restate-preflight/config'
 import { PreflightCommand } from '../../running/base-command.ts'
 import { acceptanceFlags, configFlags } from '../../flags/flags.ts'
-import { writeOutput } from '../../output/outputs.ts'
 import { waiverFileOf } from '../../settings/waiver-file.ts'
+import { changeWaivers } from './change-waivers.ts'
 
 export default class WaiverRemove extends PreflightCommand {
   static override summary = 'Remove waivers from the waiver file.'
@@ -37,14 +37,17 @@ export default class WaiverRemove extends PreflightCommand {
     const { readWaivers, withoutWaivers } = await loadWaiverEditing()
     const now = new Date()
     const context = { checkIds: null, nowMs: now.getTime() }
-    const expired = flags.expired
-      ? readWaivers(file.text, file.label, context)
-          .waivers.filter((waiver) => useByClock(waiver, now.toISOString()).state === 'expired')
-          .map(({ id }) => id)
-      : []
-    const ids = new Set([...argv.map(String), ...expired])
-    if (ids.size === 0) return this.log(`${file.label}: no waiver has expired.`)
-    writeOutput(withoutWaivers(file.text, file.label, ids, context), file.path)
-    this.log(`${file.label}: removed ${[...ids].join(', ')}.`)
+    const lines = await changeWaivers(file, (text) => {
+      const expired = flags.expired
+        ? readWaivers(text, file.label, context)
+            .waivers.filter((waiver) => useByClock(waiver, now.toISOString()).state === 'expired')
+            .map(({ id }) => id)
+        : []
+      const ids = new Set([...argv.map(String), ...expired])
+      if (ids.size === 0) return { text: null, lines: [`${file.label}: no waiver has expired.`] }
+      const removed = `${file.label}: removed ${[...ids].join(', ')}.`
+      return { text: withoutWaivers(text, file.label, ids, context), lines: [removed] }
+    })
+    for (const line of lines) this.log(line)
   }
 }
