@@ -35,10 +35,28 @@ it('shows the screens of the guide', async () => {
 })
 
 describe('the severity of a check', () => {
-  it('leaves a note as it is, and the report shows a setting that changes it', async () => {
+  it.for([
+    ['info', 'info'],
+    ['low', 'info'],
+    ['medium', 'medium'],
+    ['high', 'high'],
+    ['critical', 'critical'],
+  ])('of %s makes its note %s', async ([configured, expected]) => {
+    const { report } = await run('check', `checks: { health/snapshots-taken: ${configured} }`)
+    expect(report.findings.find(({ message }) => message === 'no-destination')?.severity).toBe(expected)
+  })
+
+  it('needs no hint if it applies', async () => {
     const { exitCode, screen } = await run('check', 'checks: { health/snapshots-taken: high }')
+    expect(exitCode).toBe(1)
+    expect(screen).not.toContain('configured severity')
+  })
+
+  it('shows the setting for a finding that it does not change', async () => {
+    const { screen } = await run('check', 'checks: { health/snapshots-taken: low }')
     const [, setting = ''] = /^ +(checks: .*)/m.exec(screen) ?? []
-    expect([exitCode, (await run('check', setting)).exitCode]).toEqual([0, 1])
+    const { report } = await run('check', setting)
+    expect(report.findings.find(({ message }) => message === 'no-destination')?.severity).toBe('low')
   })
 
   it('has less priority than that of a message', async () => {

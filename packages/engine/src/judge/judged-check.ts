@@ -1,5 +1,5 @@
 import type { Check, FindingDraft, Severity, Target } from '@restate-preflight/core'
-import type { Confirmation, Outcome } from '@restate-preflight/core/host'
+import { compareSeverity, type Confirmation, type Outcome } from '@restate-preflight/core/host'
 
 /** A finding with its confirmation. */
 export interface ConfirmedDraft {
@@ -34,11 +34,17 @@ export interface JudgedCheck {
 
 type Configured = Pick<JudgedCheck, 'check' | 'severity' | 'messages'>
 
-/** The configured severity of a message always applies. That of a check only replaces its default. */
-export const severityOf = (configured: Configured, draft: FindingDraft): Severity =>
-  draft.severity === configured.check.severity
-    ? usualSeverityOf(configured, draft)
-    : (severityOfMessage(configured, draft) ?? draft.severity)
+/**
+ * The configured severity of a message always applies. That of a check replaces its default. If it is at least that default, it also
+ * raises the milder findings.
+ */
+export const severityOf = (configured: Configured, draft: FindingDraft): Severity => {
+  const { check, severity } = configured
+  const ofMessage = severityOfMessage(configured, draft)
+  if (ofMessage !== undefined || severity === undefined) return ofMessage ?? draft.severity
+  const raises = [check.severity, draft.severity].every((own) => compareSeverity(severity, own) >= 0)
+  return raises || draft.severity === check.severity ? severity : draft.severity
+}
 
 /** The severity that a waiver accepts unless it names another. */
 export const usualSeverityOf = (configured: Configured, draft: FindingDraft): Severity =>

@@ -24,7 +24,7 @@ import {
 } from '@restate-preflight/core/host'
 import { findEvidence, noEvidence } from '../report/evidence.ts'
 import { firstReasons } from '../report/first-names.ts'
-import { severityOfMessage } from '../judge/judged-check.ts'
+import { severityOf, severityOfMessage } from '../judge/judged-check.ts'
 import { withDerivedFacts, derivedFacts } from '../run/confirm/derived-facts.ts'
 import { judgeSnapshot } from '../judge/judge.ts'
 import type { PlannedCheck } from '../select/plan.ts'
@@ -229,7 +229,9 @@ const judgeCheck = (
             // A finding of lower severity than usual does not count.
             .filter(
               (draft) =>
-                (severityOfMessage(planned, draft) ?? draft.severity) !== 'info' || check.severity === 'info',
+                [severityOfMessage(planned, draft) ?? draft.severity, severityOf(planned, draft)].some(
+                  (severity) => severity !== 'info',
+                ) || check.severity === 'info',
             )
             .map(({ texts, data }) => renderMessage(texts, [data], nameOf).summary)
         )
