@@ -39,7 +39,11 @@ describe.each([
     0,
   ],
 ])('%s', (_, files, exitCode) => {
-  it.each(['check', 'gate pre-deploy'])(`ends %s with ${exitCode}`, async (line) => {
+  it.each([
+    ['check', 3],
+    ['gate pre-deploy', 0],
+  ])(`ends %s with ${exitCode} after %i days`, async (line, days) => {
+    vi.setSystemTime(afterDays(days))
     expect((await runInProcess(line, files)).exitCode).toBe(exitCode)
   })
 
@@ -54,7 +58,8 @@ describe.each([
 
 describe('gate', () => {
   it('does not accept a waiver that has expired since the snapshot', async () => {
-    const files = { from: oneDown, waivers: waiving({ expires: afterDays(1) }) }
+    const config = { profiles: { default: { policy: { maxAge: '4d' } } } }
+    const files = { from: oneDown, waivers: waiving({ expires: afterDays(1) }), config }
     expect((await runInProcess('check', files)).exitCode).toBe(0)
     expect(await runInProcess('gate -- DEPLOY', files)).toMatchObject({ exitCode: 3, hasDeployed: false })
   })
@@ -69,6 +74,7 @@ describe('gate', () => {
   })
 
   it('prefers the named profile to the variable', async () => {
+    vi.setSystemTime(afterDays(0))
     vi.stubEnv('RESTATE_PREFLIGHT_PROFILE', 'lax')
     const files = {
       from: oneDown,
@@ -86,6 +92,7 @@ describe('gate', () => {
     const { stderr, report } = await runInProcess('gate', { from: healthy })
     expect(stderr).toContain('from.json is 3 d old.')
     expect((await runInProcess('gate', { report })).stderr).toContain('report.json is 3 d old.')
-    expect((await runInProcess('gate -q', { report })).stderr).toBe('')
+    const config = { profiles: { default: { policy: { maxAge: '4d' } } } }
+    expect((await runInProcess('gate -q', { report, config })).stderr).toBe('')
   })
 })

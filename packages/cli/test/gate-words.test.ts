@@ -140,7 +140,7 @@ describe('a policy in words', () => {
     expect(policyWords({ failOn: 'never', failOnUnknown: 'any', policy: {} })).toEqual([
       'Findings never fail the gate.',
       'It is inconclusive if any check is unknown.',
-      'No command starts if the snapshot or report is older than 1h.',
+      'The gate command is inconclusive if the snapshot or report is older than 1h.',
       ...wordsOfEvery,
     ])
   })

@@ -6,7 +6,7 @@ import { formats } from '@restate-preflight/reporters/formats'
 import { clusterBuilder, service } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { checkCluster } from '../src/check/check-cluster.ts'
-import { prepare, prepareForGate } from '../src/plugins/prepare.ts'
+import { prepare, prepareForCheck, prepareForGate } from '../src/plugins/prepare.ts'
 import { trackStrayErrors } from '../src/plugins/stray-errors.ts'
 
 const rule = { id: 'acme/rule', should: 'it holds', settleMs: 0 } as const
@@ -123,7 +123,12 @@ it.each<[string, number, Check, Use]>([
   ['a freeze in maintenance', 1, freeze, { profile: 'maintenance' }],
   ['no freeze in maintenance', 0, noFreeze, { profile: 'maintenance' }],
   ['a skipped freeze in maintenance', 0, freeze, { profile: 'maintenance', flags: { skip: [rule.id] } }],
-  ['a freeze in an audit', 0, freeze, { profile: 'audit' }],
+  ['a freeze in an audit', 0, freeze, { profile: 'audit', how: prepareForCheck }],
+  ['a freeze in a plain check', 0, freeze, { profile: 'default', how: prepareForCheck }],
+  ['a freeze in check pre-deploy', 1, freeze, { how: prepareForCheck }],
+  ['a freeze without a profile', 1, freeze, { profile: 'default' }],
+  ['a freeze in gate audit', 1, freeze, { profile: 'audit' }],
+  ['no freeze without a profile', 0, noFreeze, { profile: 'default' }],
   ['a freeze that throws', 3, throwing, {}],
 ])('with %s, the gate exits with %i', async (_, exitCode, check, use) => {
   expect((await gate(check, use)).report.gate).toMatchObject({ exitCode, passed: exitCode === 0 })

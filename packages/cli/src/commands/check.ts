@@ -19,7 +19,7 @@ import {
 } from '../flags/flags.ts'
 import { withTargetFor } from '../connect/with-nodes.ts'
 import { outputsForAll, parseOutputs, writeOutput } from '../output/outputs.ts'
-import { prepareForGate, waiversOf } from '../plugins/prepare.ts'
+import { prepareForCheck, waiversOf } from '../plugins/prepare.ts'
 import { sharePlans } from '../plugins/shared-plans.ts'
 import { readRecording } from '../connect/source.ts'
 
@@ -98,7 +98,7 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     if (flags.all) return await this.checkAll(loaded, flags, argv, notices)
     const given = this.settingsOfWords(loaded, flags, argv)
     const outputs = parseOutputs(given.output, formatNames)
-    const prepared = await prepareForGate(loaded, given)
+    const prepared = await prepareForCheck(loaded, given)
     const settings = flags.from === undefined ? await withTargetFor(prepared.plan, given) : given
     const earlier = flags.since === undefined ? undefined : await readRecording(flags.since)
     const { report, recording } = await checkTarget(settings, {
@@ -130,7 +130,7 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
       this.settingsOfWords(loaded, { ...flags, listedCluster }, words)
     const settings = this.settingsOfWords(loaded, flags, words)
     const outputs = outputsForAll(parseOutputs(settings.output, formatNames), allClustersFormatNames)
-    const prepareCluster = sharePlans(loaded, (own) => prepareForGate(loaded, own))
+    const prepareCluster = sharePlans(loaded, (own) => prepareForCheck(loaded, own))
     const clusters = []
     for (const own of configuredClusters(loaded).map(settingsOf))
       clusters.push({ settings: own, prepared: await prepareCluster(own) })

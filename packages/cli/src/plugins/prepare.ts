@@ -68,6 +68,7 @@ export const prepare = async (
   try {
     const plan = planChecks(plugins, {
       select,
+      optional: settings.hasBuiltinSelection ? settings.select : [],
       skip,
       advisory,
       counted,
@@ -105,12 +106,19 @@ export const prepareForRestart = (loaded: LoadedConfig, settings: Settings): Pro
   )
 
 /**
- * The same for `check` and `gate`. `pre-deploy` and `maintenance` also ask the checks with `facts.step`, whatever is selected.
+ * The same for `check`. Its profiles `pre-deploy` and `maintenance` are gates.
+ * @throws PreflightError RP1002 to RP1004, RP1101 to RP1108.
+ */
+export const prepareForCheck = (loaded: LoadedConfig, settings: Settings): Promise<Prepared> =>
+  settings.gate === null ? prepare(loaded, settings) : prepareForGate(loaded, settings)
+
+/**
+ * The same for a gate, which also asks the checks with `facts.step`, whatever is selected.
  * @throws PreflightError RP1002 to RP1004, RP1101 to RP1108.
  */
 export const prepareForGate = async (loaded: LoadedConfig, settings: Settings): Promise<Prepared> => {
   const prepared = await prepare(loaded, settings)
-  if (!enforcesCustomChecks(loaded.config) || settings.gate === null) return prepared
+  if (!enforcesCustomChecks(loaded.config)) return prepared
   const { planned } = planChecks(prepared.plugins, {
     select: [],
     skip: [],

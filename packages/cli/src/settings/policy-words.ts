@@ -13,14 +13,14 @@ export const policyWords = ({ failOn, failOnUnknown, policy, ...profile }: Judgi
   ...Object.entries(policy.maxFindings ?? {}).map(
     ([severity, most]) => `The gate fails on more than ${most} ${findingsOf(severity as Severity)}.`,
   ),
-  ...(policy.requiredChecks === undefined
+  ...(policy.requiredChecks === undefined || policy.requiredChecks.length === 0
     ? []
     : [`It is inconclusive if ${policy.requiredChecks.join(' or ')} is unknown.`]),
   ...(policy.minCoverage === undefined
     ? []
     : [`It is inconclusive if the coverage is below ${Math.round(policy.minCoverage * 1_000) / 10}%.`]),
   policy.maxAgeMs === undefined
-    ? 'No command starts if the snapshot or report is older than 1h.'
+    ? 'The gate command is inconclusive if the snapshot or report is older than 1h.'
     : `It is inconclusive if the snapshot or report is older than ${formatDuration(policy.maxAgeMs)}.`,
   ...(needsHistory({ policy, ...profile })
     ? ['If it uses a history, it is inconclusive if that cannot be read or written.']

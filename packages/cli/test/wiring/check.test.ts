@@ -23,7 +23,7 @@ it.for(['check', 'gate'])('%s maintenance needs a node, unless it reads a snapsh
   const { adminUrl } = await startCluster({ nodes: 1 })
   const line = `${command} maintenance --admin-url ${adminUrl}`
   expect(await run(line)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('RP1047') })
-  expect(await exitCodes(line, '--from node-killed.json')).toEqual([1])
+  expect(await exitCodes(`${command} maintenance`, '--from node-killed.json')).toEqual([1])
 })
 
 describe('check --all', () => {

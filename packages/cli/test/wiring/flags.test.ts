@@ -1,7 +1,7 @@
 /** Each flag of `check` and `gate` changes a result. */
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder } from '@restate-preflight/testkit'
+import { clusterBuilder, testTime } from '@restate-preflight/testkit'
 import { beforeEach, describe, expect, it, vi } from 'vitest'
 import Check from '../../src/commands/check.ts'
 import Gate from '../../src/commands/gate/gate.ts'
@@ -31,21 +31,25 @@ const readScreen = async (line: string): Promise<string> => {
 const sharedTests: FlagTests = {
   ...connectionTests,
   '--from': async (command) => {
+    setClockToSnapshots()
     expect(
       await exitCodes(`${command} health/node-alive --from`, 'healthy.json', 'node-killed.json', 'gone.json'),
     ).toEqual([0, 1, 2])
   },
   '--config --fail-on': async (command) => {
+    setClockToSnapshots()
     writeJson('lax.json', { failOn: 'critical' })
     expect(
       await exitCodes(`${command} ${failing}`, '--config lax.json', '--config lax.json --fail-on high'),
     ).toEqual([0, 1])
   },
   '--select --skip': async (command) => {
+    setClockToSnapshots()
     const line = `${command} health/metadata-quorum --from node-killed.json --select health/node-alive`
     expect(await exitCodes(line, '', '--skip health/node-alive')).toEqual([1, 0])
   },
   '--fail-on-unknown': async (command) => {
+    vi.spyOn(Date, 'now').mockReturnValue(Date.parse(testTime))
     writeJson('gap.json', clusterBuilder().lose(facts.partitionTable).build())
     expect(await exitCodes(`${command} consistency --from gap.json`, '', '--fail-on-unknown never')).toEqual([
       3, 0,
@@ -64,6 +68,7 @@ const sharedTests: FlagTests = {
     expect([atOnce.run.aborted, later.run.aborted]).toEqual([false, true])
   },
   '--waivers': async (command) => {
+    setClockToSnapshots()
     const expires = new Date(Date.now() + 3_600_000)
     writeJson('own.json', {
       version: 1,
@@ -85,6 +90,7 @@ const sharedTests: FlagTests = {
     expect(readJson('report.json')).toMatchObject({ gate: { exitCode: 1 } })
   },
   '--problems': async (command) => {
+    setClockToSnapshots()
     const line = `${command} health/node-alive --from healthy.json -o json=report.json`
     expect(await readScreen(line)).not.toBe('')
     expect(await readScreen(`${line} --problems`)).toBe('')

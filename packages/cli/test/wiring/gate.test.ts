@@ -188,6 +188,7 @@ describe('a saved report', () => {
   })
 
   it('must include the selected checks', async () => {
+    setClockToSnapshots()
     await run(`check ${passing} -o json=report.json`)
     expect(
       await exitCodes('gate --report report.json', 'health/node-alive', 'health/metadata-quorum'),
@@ -198,17 +199,14 @@ describe('a saved report', () => {
     [50, '--report report.json', 0],
     [70, '--report report.json', 3],
     [70, '--from healthy.json', 3],
-  ] as const)(
-    'starts a command %i minutes later with %s only if it is recent',
-    async ([minutes, file, exitCode]) => {
-      const report = await readReport(`check ${passing}`)
-      writeJson('report.json', report)
-      vi.spyOn(Date, 'now').mockReturnValue(Date.parse(report.run.endedAt) + minutes * 60_000)
-      const ran = exitCode === 0 ? ['command'] : ['on-fail']
-      expect(await deploy(`health/node-alive ${file}`)).toMatchObject({ exitCode, ran })
-      expect(await exitCodes(`gate health/node-alive ${file}`, '')).toEqual([0])
-    },
-  )
+  ] as const)('passes %i minutes later with %s only if it is recent', async ([minutes, file, exitCode]) => {
+    const report = await readReport(`check ${passing}`)
+    writeJson('report.json', report)
+    vi.spyOn(Date, 'now').mockReturnValue(Date.parse(report.run.endedAt) + minutes * 60_000)
+    const ran = exitCode === 0 ? ['command'] : ['on-fail']
+    expect(await deploy(`health/node-alive ${file}`)).toMatchObject({ exitCode, ran })
+    expect(await exitCodes(`gate health/node-alive ${file}`, '')).toEqual([exitCode])
+  })
 
   it.for([
     [-1, 0, /^report\.json .* old/],

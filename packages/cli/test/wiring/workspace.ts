@@ -50,7 +50,7 @@ export const enterWorkspace = async (): Promise<() => Promise<void>> => {
   }
 }
 
-/** `gate` starts no command after an old snapshot. */
+/** `gate` does not pass an old snapshot. */
 export const setClockToSnapshots = (): void => {
   const { endedAt } = readJson('node-killed.json') as { endedAt: string }
   vi.spyOn(Date, 'now').mockReturnValue(Date.parse(endedAt))

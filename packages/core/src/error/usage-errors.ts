@@ -96,6 +96,14 @@ export const usageErrors = {
       'Check its name, path and permissions. Exit code 127 of gate means that it was not found, 126 that it is not executable.',
     ],
   },
+  RP1019: {
+    title: 'report of another cluster',
+    meaning: 'The saved report or snapshot does not show the cluster that a flag or a variable names.',
+    fix: [
+      'Pass a file of the cluster that this job deploys to.',
+      'If it is the same cluster, name it in the same way in both jobs.',
+    ],
+  },
   RP1024: {
     title: 'unprotected address',
     meaning: '`serve` would answer requests from other machines without authentication.',
@@ -121,5 +129,10 @@ export const usageErrors = {
       'Put `npx --yes --package node@26` in front of the command. It downloads Node.js 26 once, and changes nothing else.',
       'Or install a current Node.js.',
     ],
+  },
+  RP1042: {
+    title: 'no working directory',
+    meaning: 'The working directory was deleted, so the configuration cannot be searched.',
+    fix: ['Change to the folder of your project, and run the command again.'],
   },
 } as const satisfies Readonly<Record<`RP${number}`, ErrorDefinition>>

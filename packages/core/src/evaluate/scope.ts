@@ -10,7 +10,7 @@ export const isAboutServices = (check: Check): boolean =>
 
 /** Why a check with `facts.step` is skipped in other runs. */
 export const onlyForSteps =
-  'it only runs in can-i, plan, the guard, and the profiles pre-deploy and maintenance'
+  'it only runs in gate, can-i, plan, the guard, and the profiles pre-deploy and maintenance'
 
 /** Whether a check judges an operation, such as a restart or a deployment. */
 export const isAboutStep = (check: Check): boolean =>

@@ -14,14 +14,14 @@ export type ReportDraft = Omit<Report, 'verdict' | 'gate'>
 /** The evidence that a report does not hold. */
 export interface GateContext extends Pick<GateEvidence, 'nowMs' | 'wanted' | 'wantedGuards'> {
   /** Default: no check is required by the configuration, and none declares `facts.step`. */
-  readonly plan?: Pick<Plan, 'required' | 'ofStep'> | undefined
+  readonly plan?: Partial<Pick<Plan, 'planned' | 'required' | 'ofStep'>> | undefined
   /** Default: the deadline if the run is incomplete. */
   readonly abortedBy?: AbortCause | null
 }
 
 /** Decides the verdict, the exit code and the grades. Nothing else sets them: later evidence, such as a signal, is passed to this function again. */
 export const concludeReport = (draft: ReportDraft, policy: GatePolicy, context: GateContext): Report => {
-  const { nowMs, plan: { required = [], ofStep = [] } = {} } = context
+  const { nowMs, plan: { planned, required = [], ofStep = [] } = {} } = context
   const { grade, coverage, waivers, checks, findings, errors, requiredWithoutResult: _, ...head } = draft
   const isOfStep = (id: string): boolean => ofStep.some(({ check }) => check.id === id)
   const needed = checks.filter(({ id }) => required.includes(id))
@@ -41,6 +41,7 @@ export const concludeReport = (draft: ReportDraft, policy: GatePolicy, context: 
               findings: findings.filter(({ check }) => isOfStep(check)),
               checks: checks.filter(({ id }) => isOfStep(id)),
             },
+      isOnlyAboutStep: planned?.length === 0,
       unreached: unreached.map(({ id }) => id),
       coverage,
       partitions: draft.evidence ?? inferEvidence(draft),

@@ -37,6 +37,8 @@ export interface CheckSetting {
 export interface Selection {
   /** IDs, globs, `tag:…` or plugin names; empty selects all checks. */
   readonly select: readonly string[]
+  /** The selectors in `select` that may match nothing. Default: none. */
+  readonly optional?: readonly string[]
   readonly skip: readonly string[]
   /** Checks whose findings do not count. These selectors may match nothing, also in `select`. Default: none. */
   readonly advisory?: readonly string[]
@@ -112,8 +114,8 @@ export const leftOutTexts = {
 export const planChecks = (plugins: readonly Plugin[], selection: Selection): Plan => {
   const checks = plugins.flatMap((plugin) => plugin.checks)
   refuseDuplicateChecks(plugins)
-  const { advisory = [], counted = [] } = selection
-  for (const selector of [...selection.select, ...selection.skip])
+  const { advisory = [], counted = [], optional = [] } = selection
+  for (const selector of [...selection.select.filter((one) => !optional.includes(one)), ...selection.skip])
     if (!advisory.includes(selector)) refuseUnmatched(selector, checks)
   const planned: PlannedCheck[] = []
   const explaining: PlannedCheck[] = []

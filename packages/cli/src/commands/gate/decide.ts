@@ -3,12 +3,13 @@ import { gateAgain, type GatePolicy, needsHistory, type Report, systemClock } fr
 import { printable } from '@restate-preflight/reporters/formats'
 import { onSameCluster } from '../../advice/same-cluster.ts'
 import { type CheckRequest, checkTarget } from '../../check/check-target.ts'
-import { prepareForGate, wantedOf } from '../../plugins/prepare.ts'
+import { prepareForCheck, wantedOf } from '../../plugins/prepare.ts'
 import { findHistory } from '../../history/ban-history.ts'
 import { expectedIn } from '../../stored/files.ts'
 import { readReport } from '../../connect/source.ts'
 import { type ChosenSettings, withTargetFor } from '../../connect/with-nodes.ts'
 import { describeCustomChecks } from '../../plugins/custom-results.ts'
+import { refuseOtherReport, refuseOtherSnapshot } from './named-cluster.ts'
 
 interface GateRequest extends CheckRequest {
   readonly flags: CheckRequest['flags'] & { readonly problems?: boolean }
@@ -30,9 +31,10 @@ export const checkTargets = async (
   const onObstacle = waits && flags.problems !== true ? await loadObstaclePrinter() : undefined
   const wait = waits ? { forMs: waitMs, onObstacle } : undefined
   const { report } = await checkTarget(settings, { ...request, wait })
+  if (flags.from !== undefined) refuseOtherSnapshot(report, flags.from, settings)
   if (elsewhere === undefined || !report.gate.passed) return report
   const leftMs = Math.round((waitMs ?? 0) - (performance.now() - startedMs))
-  const ofOther = await prepareForGate(loaded, elsewhere)
+  const ofOther = await prepareForCheck(loaded, elsewhere)
   const other = await checkTarget(elsewhere, {
     ...request,
     flags: { ...flags, record: false },
@@ -51,6 +53,7 @@ export const judgeSavedReport = async (
   { loaded, flags, prepared, policy }: GateRequest,
 ): Promise<Report> => {
   const saved = await readReport(file)
+  refuseOtherReport(saved, file, settings)
   const report = gateAgain(saved, policy, {
     plan: prepared.plan,
     hasHistory: findHistory(settings) !== null && needsHistory(policy),

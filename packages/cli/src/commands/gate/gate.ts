@@ -78,9 +78,9 @@ export default class Gate extends PreflightCommand {
       exclusive: ['address', 'namespace', 'record'],
     }),
     report: Flags.string({
-      description: 'use this JSON report of check instead of checking a cluster',
+      description: 'use this recent JSON report instead of checking; it must show the cluster that you name',
       helpValue: 'FILE',
-      exclusive: ['from', 'waivers', 'record', 'cluster', 'address', 'namespace', 'single-address'],
+      exclusive: ['from', 'waivers', 'record', 'single-address'],
     }),
   }
 
@@ -101,8 +101,8 @@ export default class Gate extends PreflightCommand {
     const prepared = await prepareForGate(loaded, settings).catch((error: unknown) => {
       throw hasDashes ? error : withDashesHint(error, argv)
     })
-    const startsFromFile = command.length > 0 && (flags.report ?? flags.from) !== undefined
-    const rules = startsFromFile ? { maxAgeMs: hourMs, ...settings.policy } : settings.policy
+    const isFromFile = (flags.report ?? flags.from) !== undefined
+    const rules = isFromFile ? { maxAgeMs: hourMs, ...settings.policy } : settings.policy
     const request = {
       loaded,
       flags,
