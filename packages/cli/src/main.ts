@@ -7,7 +7,7 @@ import type { Interfaces } from '@oclif/core'
 import { commands } from './commands.ts'
 import { withRestateFlags } from './flags/restate-flags.ts'
 import { exitOnUncaughtErrors, reportEarlyExit } from './running/unexpected-end.ts'
-import { describeError, exitCodeFor } from './running/errors.ts'
+import { describeError, exitCodeFor, explainLostDirectory } from './running/errors.ts'
 import { cancellingSignals, deliverSignals, exitOnUnhandledSignals } from './processes/signals.ts'
 import { provideApi } from './plugins/provide-api.ts'
 import { supportTypeScriptFiles } from './plugins/typescript-files.ts'
@@ -30,8 +30,11 @@ export const main = async (typed: readonly string[]): Promise<void> => {
   const ignoreLaterErrors = exitOnUncaughtErrors(argv)
   const hasEnded = reportEarlyExit(argv)
   // With the manifest, oclif does not need to search for it.
-  const root = { root: join(import.meta.dirname, '..'), pjson: manifest as Interfaces.PJSON }
-  const fail = (error: unknown): void => {
+  const pjson = manifest as Interfaces.PJSON
+  // By default, oclif runs plugins of its own from the data folder of the user.
+  const root = { root: join(import.meta.dirname, '..'), pjson, userPlugins: false }
+  const fail = (thrown: unknown): void => {
+    const error = explainLostDirectory(thrown)
     const exitCode = exitCodeFor(error)
     if (exitCode !== 0)
       process.stderr.write(describeError(error, argv, standardStreams().stderr, Object.keys(commands)))

@@ -29,6 +29,12 @@ export const exitCodeFor = (error: unknown): number => {
   return isUsage(error) ? exitCodes.usage : exitCodes.internal
 }
 
+/** Replaces the error of `process.cwd()`, which is called in many places, in a folder that was deleted. */
+export const explainLostDirectory = (error: unknown): unknown =>
+  error instanceof Error && 'syscall' in error && error.syscall === 'uv_cwd'
+    ? new PreflightError('RP1042', 'The working directory no longer exists.', { cause: error })
+    : error
+
 /** The error message for stderr: code, title, what happened, and what to do. With `commandIds`, invalid usage leads to the help of the command. */
 export const describeError = (
   error: unknown,
