@@ -23,19 +23,24 @@ const withUnreadableLoglets = (name: string): ClusterBuilder => {
   }))
 }
 
-describe('a newer minor version', () => {
+describe('a version that is newer than the table', () => {
   const line = /The cluster runs Restate/g
   const reportOn = (binaryVersion: string) =>
     judge(withNodes({ binaryVersion }).build(), { select: ['health/node-alive'] })
 
   it.for(['pretty', 'markdown', 'html'] as const)(
-    'gets one line in %s, unlike a newer patch',
+    'gets one line in %s, also if it is a patch release',
     async (format) => {
-      const [newer, patched] = [await reportOn('9.0.0'), await reportOn('1.8.99')]
       const print = await formats[format].load()
-      expect(print(newer).match(line)).toHaveLength(1)
-      expect(print(patched)).not.toMatch(line)
-      expect([newer.grade.letter, newer.gate.exitCode]).toEqual(['A', 0])
+      for (const version of ['9.0.0', '1.8.99']) {
+        const report = await reportOn(version)
+        expect([print(report).match(line)?.length, report.grade.letter, report.gate.exitCode]).toEqual([
+          1,
+          'A',
+          0,
+        ])
+      }
+      expect(print(await reportOn('1.8.2'))).not.toMatch(line)
     },
   )
 

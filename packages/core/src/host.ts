@@ -218,11 +218,11 @@ export {
   snapshotSchemaVersion,
 } from './snapshot/snapshot.ts'
 export { collectedAt, ofCluster, withFacts } from './snapshot/with-facts.ts'
-export { firstWith, releasesBetween } from './versions/lookup.ts'
+export { firstWith, releasesBetween, splitHotfix } from './versions/lookup.ts'
 export type { Migration, Release, SettingChange } from './versions/release.ts'
 export { acceptedProtocols } from './versions/service-protocol.ts'
 export { needsReadOfUploads } from './members/uploads.ts'
-export { storedCalls, type StoredCalls } from './versions/stored-calls.ts'
+export { type DelayedSends, delayedSends, storedCalls, type StoredCalls } from './versions/stored-calls.ts'
 export {
   beforeStep,
   brokenBeside,
@@ -279,7 +279,7 @@ export { shownSetting } from './metadata/shown-setting.ts'
 export { memberReadOf } from './members/member-read.ts'
 export { membersIn, termReadingOf, weaknessIn } from './members/weakness.ts'
 export type { LargeValues } from './metadata/large-values.ts'
-export { describeNewerVersion } from './versions/newer-version.ts'
+export { describeNewerRelease, describeNewerVersion, findLastKnown } from './versions/newer-version.ts'
 export { acceptPlugin, refuseDuplicateChecks } from './checks/accept-plugin.ts'
 export { findAllSnapshotsAhead } from './cluster/snapshots-ahead.ts'
 export { uncomparedFields, unorderedLists } from './metadata/same-content.ts'

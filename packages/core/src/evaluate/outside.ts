@@ -7,6 +7,7 @@ import { nodeNames } from '../snapshot/node-names.ts'
 import { factOf, type Snapshot } from '../snapshot/snapshot.ts'
 import type { NameOf } from '../words/words.ts'
 import type { Outcome } from './outcome.ts'
+import { splitHotfix } from '../versions/lookup.ts'
 
 /**
  * Whether a version is in a range, both in npm syntax. Pre-releases are included. The caller provides this function, so that this
@@ -48,7 +49,9 @@ const outsideVersions = (
     })
     return { kind: 'unknown', error }
   }
-  const outside = meant.find(({ binaryVersion }) => binaryVersion === null || !lies(binaryVersion, range))
+  const outside = meant.find(
+    ({ binaryVersion }) => binaryVersion === null || !lies(splitHotfix(binaryVersion)[0], range),
+  )
   if (outside === undefined) return null
   const runs = outside.binaryVersion ?? 'a version before 1.6'
   return { kind: 'skipped', reason: `only for Restate ${range}, but ${nameOf(outside.id)} runs ${runs}` }

@@ -16,6 +16,15 @@ export const isBefore = (version: string | null, other: string): boolean => {
   return (own.map((part, index) => part - (theirs[index] ?? 0)).find((by) => by !== 0) ?? 0) < 0
 }
 
+/**
+ * The release that a hotfix such as `1.8.1-hotfix.2` is built on, and its number, which is 0 for other versions. For SemVer, such a version
+ * comes before its release. Source: `docs/dev/hotfix.md` of restatedev/restate.
+ */
+export const splitHotfix = (version: string): readonly [release: string, hotfix: number] => {
+  const [, release = version, hotfix = 0] = /^(.+)-hotfix\.(\d+)$/.exec(version) ?? []
+  return [release, Number(hotfix)]
+}
+
 /** `1.8` for `1.8.1`, and `1.9` with an offset of 1. */
 export const minorOf = (version: string, offset = 0): string => {
   const [major = 0, minor = 0] = numbersOf(version)

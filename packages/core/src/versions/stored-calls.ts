@@ -20,3 +20,20 @@ export const storedCalls = declareFact<StoredCalls, 'cluster'>({
   per: 'cluster',
   summary: 'the open calls by service protocol, and the number of calls to migrate (POST /query)',
 })
+
+/** The recent delayed sends from one sender to one handler. */
+export interface DelayedSends {
+  /** The service that has made them; null for clients of the ingress. */
+  readonly sender: string | null
+  readonly service: string
+  readonly handler: string
+  readonly count: number
+  readonly newestSeconds: number
+}
+
+/** Takes a scan of all calls, and only shows those that Restate retains. Like `storedCalls`, it is not part of `facts`. */
+export const delayedSends = declareFact<readonly DelayedSends[], 'cluster'>({
+  id: 'admin.delayed-sends',
+  per: 'cluster',
+  summary: 'the delayed sends of the last 24 hours by sender and handler, newest first (POST /query)',
+})

@@ -1,5 +1,5 @@
 import { agree, compareText, list, nodeName } from '@restate-preflight/core'
-import { elapsed } from '@restate-preflight/core/host'
+import { describeNewerRelease, elapsed } from '@restate-preflight/core/host'
 import { describeComparison } from '@restate-preflight/engine'
 import type { CiResult, ReporterOptions } from '@restate-preflight/reporters'
 import {
@@ -63,6 +63,7 @@ const detailsOf = (report: CanIReport): readonly string[] => [
   ...report.blockers.slice(1, maxBlockers).map(({ reason }) => `Also, ${reason}.`),
   ...pauseOf(report),
   ...report.notes,
+  ...[describeNewerRelease(report.cluster.versions) ?? []].flat(),
   ...(report.waitFor.length === 0 ? [] : [`Waiting for ${report.waitFor.join(', and for ')}.`]),
   ...report.alreadyBroken.map(({ reason }) => `Already broken: ${reason}.`),
   ...(report.comparedWith === undefined ? [] : [describeComparison(report.comparedWith)]),

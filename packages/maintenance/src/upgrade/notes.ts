@@ -1,4 +1,4 @@
-import { isBefore, releases, releasesOfMinor } from '@restate-preflight/core/helpers'
+import { findLastKnown } from '@restate-preflight/core/host'
 import type { Judged, Question } from '../question/question.ts'
 import type { Modelled } from '../question/situation.ts'
 import { migrationNotes } from './migration.ts'
@@ -16,19 +16,19 @@ export const withUpgradeNotes =
       return { ...judged, notes: ['The new version was not judged. Name it with --to.', ...judged.notes] }
     return {
       ...judged,
-      because: newestKnown(to) === null ? judged.because : `${judged.because}, but ${to} was not judged`,
+      because: findLastKnown(to) === null ? judged.because : `${judged.because}, but ${to} was not judged`,
       notes: [...upgradeNotes(situation, to), ...judged.notes],
     }
   }
 
 /** Whether the step is an upgrade to a version that is not named, or not in the table. */
 export const isUnjudged = ({ step, to }: Question): boolean =>
-  step === 'upgrade' && (to === undefined || newestKnown(to) !== null)
+  step === 'upgrade' && (to === undefined || findLastKnown(to) !== null)
 
 /** What to know before a node is upgraded to this version. */
 export const upgradeNotes = (situation: Modelled, to: string): readonly string[] => {
   const ahead = releasesAhead(situation.parts.configuration, to)
-  const known = newestKnown(to)
+  const known = findLastKnown(to)
   return [
     ...(known === null
       ? []
@@ -46,9 +46,3 @@ export const changeNotes = ({ parts }: Modelled, to: string): readonly string[] 
   releasesAhead(parts.configuration, to).flatMap(({ version, changes = [] }) =>
     changes.map((change) => `New in ${version}: ${change}`),
   )
-
-/** The last row before a version that is newer than the table, or than its rows of the same minor version; otherwise null. */
-const newestKnown = (to: string): string | null => {
-  const last = (releasesOfMinor(to).at(-1) ?? releases.at(-1))?.version
-  return last !== undefined && isBefore(last, to) ? last : null
-}

@@ -5,7 +5,7 @@
  */
 
 import type { ErrorRecord, Finding } from '@restate-preflight/core'
-import { capitalized, describeNewerVersion, isHiddenByWaiver, standingOf } from '@restate-preflight/core/host'
+import { capitalized, describeNewerRelease, isHiddenByWaiver, standingOf } from '@restate-preflight/core/host'
 import type { CheckReport, Report, Scope } from '@restate-preflight/engine'
 import { clusterTitle, verdictGlyphs, verdictTones } from '../phrases.ts'
 import { countedFirst } from '../standing.ts'
@@ -118,7 +118,7 @@ const findCaveats = (report: Report, hasPluginLines: boolean): readonly string[]
 
 const findSetupNotes = ({ cluster }: Report): readonly string[] => {
   const notes = cluster.services?.notes ?? []
-  const newer = describeNewerVersion(cluster.versions)
+  const newer = describeNewerRelease(cluster.versions)
   return newer === null ? notes : [...notes, newer]
 }
 
