@@ -74,7 +74,7 @@ const added = stack.use(await simulate({ seed: simulated.size }))
 const changed = {
   clusters: {
     ...clusters,
-    c1: { addresses: simulated.get('c1')?.addresses, schedules: { renamed: serve.interval } },
+    c1: { addresses: simulated.get('c1')?.addresses, schedules: { default: 'off', renamed: serve.interval } },
     c5: { addresses: simulated.get('c5')?.addresses.toReversed() },
     added: { addresses: added.addresses },
   },

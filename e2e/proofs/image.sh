@@ -40,10 +40,10 @@ if ! docker image inspect "$BASE" > /dev/null 2>&1 && ! timeout 60 docker pull -
 fi
 docker build --network host -t "$IMAGE" .
 
-# As in docs/examples/recipes.
+# As in docs/examples/recipes. The snapshots are too old for `gate`.
 check() {
   docker run --rm --read-only --cap-drop ALL --network none -v "$PWD/packages/cli/test/recorded:/recorded:ro" \
-    "$IMAGE" gate pre-deploy --explain --from "/recorded/$1.json"
+    "$IMAGE" check pre-deploy --from "/recorded/$1.json"
 }
 check healthy
 if check node-killed; then

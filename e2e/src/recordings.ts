@@ -7,7 +7,7 @@ import { fixture } from './preflight.ts'
 export const recording = (scenario: string): string =>
   fileURLToPath(new URL(`../../packages/cli/test/recorded/${scenario}.json`, import.meta.url))
 
-/** Writes a copy whose times end at `endsAt`, because `gate` starts no command after an old snapshot. Returns its path. */
+/** Writes a copy whose times end at `endsAt`, because `gate` does not pass an old snapshot. Returns its path. */
 export const renewRecording = (scenario: string, endsAt: number = Date.now()): string => {
   const text = readFileSync(recording(scenario), 'utf8')
   const ageMs = endsAt - Date.parse((JSON.parse(text) as { readonly endedAt: string }).endedAt)
@@ -15,4 +15,10 @@ export const renewRecording = (scenario: string, endsAt: number = Date.now()): s
   const file = fixture(`${scenario}-${randomUUID()}.json`)
   writeFileSync(file, text.replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, moveTime))
   return file
+}
+
+/** The variables that stop the clock of the command at the end of a saved report, which `gate` then takes for a new one. */
+export const stopClockAt = (report: object): Readonly<Record<string, string>> => {
+  const { endedAt } = (report as { readonly run: { readonly endedAt: string } }).run
+  return { NODE_OPTIONS: `--import=data:text/javascript,Date.now=()=>${Date.parse(endedAt)}` }
 }

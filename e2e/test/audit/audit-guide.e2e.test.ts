@@ -54,7 +54,9 @@ it('alerts at the first failure of a nightly audit in serve', async () => {
   const env = { SLACK_URL: 'http://127.0.0.1:1' }
   expect(await preflight(['config', 'validate'], { cwd, env })).toMatchObject({ exitCode: 0 })
   // As the only schedule, the audit does not wait for the night.
-  await expectAlerts((address) => withAddress(config, address).replace('default: 1m', ''))
+  await expectAlerts((address) =>
+    withAddress(config, address).replace('schedules:', 'schedules:\n    default: off'),
+  )
 })
 
 // Skipped only without Helm, and never with CI=true.

@@ -66,7 +66,7 @@ it('an audit finds a value that was written back, alerts, and passes after its r
   // As the only schedule, the audit does not wait for the night.
   await writeFile(
     join(reader.folder, 'now.yaml'),
-    (await reader.block('schedules:')).replace('default: 1m', ''),
+    (await reader.block('schedules:')).replace('schedules:', 'schedules:\n    default: off'),
   )
   const [port] = await findFreePorts(1)
   const stop = inBackground(reader, `restate-preflight serve --config now.yaml --listen 127.0.0.1:${port}`)

@@ -18,6 +18,7 @@ import { chartFolder, noHelm, render } from '../../src/chart.ts'
 import { eventually } from '../../src/eventually.ts'
 import { runInOwnNetwork } from '../../src/own-network.ts'
 import { apartFromPace, binary, preflight, problems, type Report } from '../../src/preflight.ts'
+import { stopClockAt } from '../../src/recordings.ts'
 import { lostFields, release } from './release.ts'
 
 const files = release('c7e92b09')
@@ -54,7 +55,11 @@ describe.each(['healthy', 'node-down', 'calls-paused', 'admin-only'])('the state
     const gate = ['gate', 'audit', '--report', path(`report-${state}.json.gz`), '--explain']
     const { passed, exitCode } = then.gate
     // The gate adds its own rules.
-    expect(await json(...gate)).toMatchObject({ ...then, gate: { passed, exitCode } })
+    const { stdout } = await preflight([...gate, '-o', 'json'], { env: { ...env, ...stopClockAt(then) } })
+    expect(JSON.parse(stdout)).toMatchObject({ ...then, gate: { passed, exitCode } })
+    // Today, it is too old to pass.
+    const { verdict: _verdict, gate: _gate, ...seen } = then
+    expect(await json(...gate)).toMatchObject({ ...seen, gate: { passed: false } })
   })
 })
 

@@ -3,6 +3,7 @@ import { globSync, readFileSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
 import { describe, expect, it } from 'vitest'
 import { fixture, preflight, problems, type Report } from '../../src/preflight.ts'
+import { stopClockAt } from '../../src/recordings.ts'
 import { release } from './release.ts'
 
 const json = async <T>(...args: readonly string[]): Promise<T> => {
@@ -66,7 +67,9 @@ describe('the files of 937a8ccf', () => {
     const report = files.json<Report>(name)
     const selected = report.checks.filter(({ id, outcome }) => outcome === 'pass' && !id.startsWith('acme/'))
     const select = ['health/node-alive', ...selected.map(({ id }) => id)].join()
-    const outcome = await preflight(['gate', '--report', files.path(name), '--select', select])
+    const outcome = await preflight(['gate', '--report', files.path(name), '--select', select], {
+      env: stopClockAt(report),
+    })
     expect(outcome.exitCode, outcome.stderr).toBe(exitCode)
   })
 

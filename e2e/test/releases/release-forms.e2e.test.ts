@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { preflight, problems, type Report } from '../../src/preflight.ts'
+import { stopClockAt } from '../../src/recordings.ts'
 import { release } from './release.ts'
 import { expectDescribed } from '../../src/schemas.ts'
 
@@ -31,7 +32,7 @@ describe('what was written for 5edecae', () => {
 
     it('decide a gate', async () => {
       const gate = (name: string, ...args: readonly string[]) =>
-        preflight(['gate', '--report', path(name), ...args])
+        preflight(['gate', '--report', path(name), ...args], { env: stopClockAt(files.json<Report>(name)) })
       expect(await gate('healthy.report.json')).toMatchObject({
         exitCode: 0,
         stderr: expect.stringMatching(/lacks .*partition-makes-progress.* without them/u),

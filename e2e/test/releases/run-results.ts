@@ -5,10 +5,11 @@
  *   run-results.ts LAUNCHER          each line in a process of its own, for any release
  *   run-results.ts dist/program.cjs  all lines in this process, which is much faster
  */
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { dirname, join, relative, resolve } from 'node:path'
+import { gunzipSync, gzipSync } from 'node:zlib'
 import { enterOwnNetwork } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
 import { startFixedCluster } from './fixed-clusters.ts'
@@ -38,6 +39,14 @@ const exitCodeOf = async (args: readonly string[], env: NodeJS.ProcessEnv): Prom
   return process.exitCode
 }
 
+/** `gate` does not pass an old report. Without a new date, that would hide the results of its other rules. */
+const renewReport = (file: string): void => {
+  const report = JSON.parse(gunzipSync(readFileSync(relative('renewed', file))).toString()) as { run: object }
+  const renewed = { ...report, run: { ...report.run, endedAt: new Date().toISOString() } }
+  mkdirSync(dirname(file), { recursive: true })
+  writeFileSync(file, gzipSync(JSON.stringify(renewed)))
+}
+
 const runAll = async (folder: string): Promise<void> => {
   cpSync(new URL('../../fixtures/releases', import.meta.url), folder, { recursive: true })
   for (const [name, text] of Object.entries(resultFiles)) writeFileSync(join(folder, name), text)
@@ -55,6 +64,7 @@ const runAll = async (folder: string): Promise<void> => {
     await using _cluster = await startFixedCluster(name)
     for (const { run } of rows) {
       const { variables, args } = parseLine(run)
+      for (const file of args.filter((arg) => arg.startsWith('renewed/'))) renewReport(file)
       const exitCode = await exitCodeOf(args, { ...env, ...variables })
       // The program redirects the console to stderr.
       process.stdout.write(`\n=> ${String(exitCode)} ${name}: ${run}\n`)

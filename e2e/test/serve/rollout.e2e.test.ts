@@ -78,7 +78,7 @@ describe.skipIf(skip)(`a rolling update${skip === undefined ? '' : ` (skipped: $
       clusters: { shop: { addresses: shop.addresses }, added: { addresses: well.addresses } },
       profiles: { quick: { extends: 'default' } },
       history: { url: database.url },
-      serve: { schedules: { quick: '2s' }, alerts: [{ url: ofNew.alertsUrl }] },
+      serve: { schedules: { default: 'off', quick: '2s' }, alerts: [{ url: ofNew.alertsUrl }] },
     }
     updated = await startServe('updated.json', config, 600_000)
     await expect.poll(async () => (await updated.get('/health/added')).status, patience).toBe(200)
