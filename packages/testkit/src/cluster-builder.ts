@@ -18,11 +18,10 @@ import {
   snapshotFormat,
   snapshotSchemaVersion,
   wellKnownKeys,
-  collectorOf,
-  plainJson,
 } from '@restate-preflight/core/host'
 import { healthyFacts } from './healthy-facts.ts'
 import { addressOf, ident, metadataDigest } from './healthy-values.ts'
+import { maskLikeRun } from './mask-like-run.ts'
 
 export { addressOf }
 
@@ -51,7 +50,7 @@ type Change<T> = (value: T) => T
  * the builder and return it.
  */
 export interface ClusterBuilder {
-  /** Sets the value of a fact. The default subject is the cluster. */
+  /** Sets the value of a fact, in which secrets are masked as in a run. The default subject is the cluster. */
   set<D extends FactDefinition<unknown>>(fact: D, value: FactValue<D>, subject?: string): ClusterBuilder
   /** Changes the value of a fact, based on its current value. */
   change<D extends FactDefinition<unknown>>(
@@ -154,10 +153,8 @@ const builderOf = (
   }
   const builder: ClusterBuilder = {
     set: (fact, value, subject = clusterSubject) => {
-      // Like a run, which refuses other values of custom facts.
-      if (collectorOf(fact) !== undefined) plainJson(value)
       const node = fact.per === 'node' ? subject : fact.per === 'address' ? null : 'N1'
-      put(fact, subject, { status: 'collected', value, node, readAt: testTime })
+      put(fact, subject, { status: 'collected', value: maskLikeRun(fact, value), node, readAt: testTime })
       return builder
     },
     change: <D extends FactDefinition<unknown>>(
