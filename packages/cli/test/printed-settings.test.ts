@@ -34,6 +34,8 @@ it('config print masks the options of checks and collectors as text from a clust
   const options = {
     notify: 'https://hooks.example/T0/inv3nt3dT0k3nF0rT3sts0nly',
     login: ['sk_live_invented0000'],
+    apiKeys: ['invented'],
+    dbPass: 'invented',
     zone: 'a',
   }
   const own = {

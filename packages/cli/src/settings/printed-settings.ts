@@ -9,7 +9,7 @@ import {
   type Settings,
 } from '@restate-preflight/config'
 import type { Config } from '@restate-preflight/core'
-import { maskTexts, type ServeConfig, withoutCredentials } from '@restate-preflight/core/host'
+import { isSecretName, maskData, type ServeConfig, withoutCredentials } from '@restate-preflight/core/host'
 
 /** The name, the value and the origin of a setting. */
 export type PrintedSetting = readonly [name: string, value: string, origin: string]
@@ -115,15 +115,13 @@ export const shownServe = ({ serve = {} }: Config): object => ({
 
 const withoutPath = (url: string): string => `${URL.parse(url)?.origin ?? ''}/***`
 
-const secretName = /authorization|cookie|credential|passw|secret|token|(?:api|routing)-?_?key/i
-
 /** A replacer for `JSON.stringify`. Options of checks and collectors may contain secrets, and so may URLs. */
 export const withoutSecrets = (name: string, value: unknown): unknown => {
   if (name === 'headers' && typeof value === 'object' && value !== null)
     return Object.fromEntries(Object.keys(value).map((header) => [header, '***']))
-  if (name === 'options') return maskTexts(value)
+  if (name === 'options') return maskData(value)
   if (typeof value !== 'string') return value
-  if (secretName.test(name)) return '***'
+  if (isSecretName(name)) return '***'
   return value.includes('://') || name === 'adminUrl' || name === 'proxy' ? withoutCredentials(value) : value
 }
 
