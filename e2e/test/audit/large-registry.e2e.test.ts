@@ -1,4 +1,9 @@
-import { serveServices, startCluster } from '@restate-preflight/local-cluster'
+import { randomBytes } from 'node:crypto'
+import { connect, createServer } from 'node:net'
+import { pipeline } from 'node:stream/promises'
+import { setTimeout as delay } from 'node:timers/promises'
+import { developerAt, serveServices, startCluster } from '@restate-preflight/local-cluster'
+import { listen } from '@restate-preflight/local-cluster/harness'
 import { service } from '@restatedev/restate-sdk'
 import { expect, it } from 'vitest'
 import { fixture, preflight } from '../../src/preflight.ts'
@@ -15,7 +20,8 @@ it('foresees when Restate refuses to add to a large registry, and shows that it 
   const outcomes = []
   for (const name of ['A', 'B', 'C', 'D']) {
     await using endpoint = await serveServices([
-      service({ name, metadata: { notes: name.repeat(100_000) }, handlers: { run: async () => 1 } }),
+      // The mask hides all of this description, and Restate stores all of it.
+      service({ name, description: `token=${name.repeat(100_000)}`, handlers: { run: async () => 1 } }),
     ])
     const { exitCode } = await preflight(['can-i', 'register', endpoint.uri, '-s', address])
     const { status } = await fetch(`${adminUrl}/deployments`, {
@@ -35,4 +41,36 @@ it('foresees when Restate refuses to add to a large registry, and shows that it 
   ])
   const { stdout } = await preflight(['metadata', 'diff', fixture('registry.json'), '-s', address])
   expect(stdout).toMatch(/schema_registry[^]*version 1 → 3[^]*size \d+ bytes → \d+ bytes/)
+})
+
+it('transfers the registry once, even if that is slow', async () => {
+  await using cluster = await startCluster({ driver: 'processes', nodes: 1 })
+  await cluster.provision({ partitions: 1 })
+  await cluster.waitUntilServing({ settled: false })
+  const node = cluster.node('n1')
+  const description = randomBytes(200_000).toString('hex')
+  await using endpoint = await serveServices([
+    service({ name: 'A', description, handlers: { run: async () => 1 } }),
+  ])
+  await developerAt(node).register(endpoint)
+
+  let received = 0
+  async function* stallOnce(chunks: AsyncIterable<Buffer>) {
+    for await (const chunk of chunks) {
+      if (received < 50_000 && received + chunk.length >= 50_000) await delay(2_500)
+      received += chunk.length
+      yield chunk
+    }
+  }
+  const { hostname, port } = new URL(node.address)
+  await using relay = createServer((client) => {
+    pipeline(client, connect(Number(port), hostname), stallOnce, client).catch(() => client.destroy())
+  })
+  const args = ['metadata', 'get', 'schema_registry', '-s', await listen(relay), '-o', 'json']
+  const { exitCode, stdout } = await preflight(args)
+  expect(exitCode).toBe(0)
+  expect(stdout).toContain(description)
+  const ofSlowRead = received
+  await preflight(args)
+  expect(ofSlowRead).toBeLessThan(1.2 * (received - ofSlowRead))
 })

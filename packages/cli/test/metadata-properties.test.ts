@@ -118,3 +118,15 @@ describe.each(Object.entries(edits))('%s', (key, fields) => {
     )
   })
 })
+
+it('reports a changed secret of the registry, and shows neither value', () => {
+  const read = (header: string) => {
+    const deployments = [{ id: 'dp_1', additional_headers: { 'x-key': header, 'x-team': 'shop' } }]
+    const value = encodeMetadataValue({ version: 1, deployments_v2: deployments })
+    return { contents: new Map([['schema_registry', contentOf('schema_registry', value, 1)]]) }
+  }
+  expect(compareContents(read('hunter2'), read('hunter2'), String)).toEqual([])
+  const changes = compareContents(read('hunter2'), read('hunter3'), String)
+  expect(changes.map(({ text }) => text)).toEqual([expect.stringMatching(/dp_1.*x-key.*changed/)])
+  expect(JSON.stringify([changes, [...read('hunter2').contents]])).not.toContain('hunter')
+})
