@@ -2,6 +2,7 @@ import { facts } from '@restate-preflight/core'
 import type { CallGroup, CallPosition } from '@restate-preflight/core/model'
 import { verify } from '@restate-preflight/deployments'
 import { recordedSource, showCalls } from '@restate-preflight/engine'
+import { formats } from '@restate-preflight/reporters/formats'
 import type { ClusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { onSameCluster } from '../src/advice/same-cluster.ts'
@@ -58,6 +59,26 @@ const unreachable = {
       "unable to reach the remote endpoint: error when calling 'http://checkout.shop:9080/': Connection refused (os error 111)",
   },
 }
+
+it.each([
+  ['login password=hunter2 refused', 1],
+  ['cannot fetch token: 401 Unauthorized', 0],
+])('explains the mask once for the error %j, if it has one', async (reason, count) => {
+  const error = { status: 500, code: 'RT0007', kind: 1, reason }
+  const cluster = scene(
+    past,
+    ...['submit', 'view'].map((handler) => group(31, 'retrying', [59, 1], { handler, error })),
+  )
+  const report = await judge(cluster.build())
+  const screens = [
+    ...[checked(cluster), checked(cluster, true), verified(cluster), shown(cluster, 'Checkout/submit')],
+    ...[formats.markdown, formats.html, formats.github].map(async ({ load }) => (await load())(report)),
+  ]
+  for (const screen of await Promise.all(screens.map(words))) {
+    expect(screen).not.toContain('hunter2')
+    expect(screen.split('has replaced possible secrets'), screen).toHaveLength(count + 1)
+  }
+})
 
 const releases: Readonly<Record<string, readonly CallGroup[]>> = {
   retried: [past, group(31, 'retrying', [59, 1])],

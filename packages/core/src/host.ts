@@ -268,6 +268,7 @@ export {
   withoutCredentials,
 } from './secrets/without-credentials.ts'
 export { type DeclaredFields, maskData } from './secrets/mask-data.ts'
+export { explainMask } from './secrets/mask-note.ts'
 export { maskFlag, maskServices } from './secrets/mask-services.ts'
 export { isMasked, maskAddress, maskText, maskTexts } from './secrets/mask-text.ts'
 export { isSecretName } from './secrets/names.ts'

@@ -1,5 +1,12 @@
 import { agree } from '@restate-preflight/core'
-import { capitalized, elapsed, handlerKey, positionText, withSeparators } from '@restate-preflight/core/host'
+import {
+  capitalized,
+  elapsed,
+  explainMask,
+  handlerKey,
+  positionText,
+  withSeparators,
+} from '@restate-preflight/core/host'
 import type { CallsAt, CallsReport, HandlerTraffic, TrafficReport } from '@restate-preflight/engine'
 import { callCells } from './call-cells.ts'
 import { clusterLine } from './cluster-line.ts'
@@ -25,6 +32,8 @@ export const callsPretty = (original: CallsReport, options: ReporterOptions = {}
   const page = pageOf(options)
   const { traffic, openCalls, error, notes, nextSteps } = report
   const [only] = openCalls === null ? [] : (traffic?.handlers ?? [])
+  const maskNotes =
+    only === undefined ? [] : explainMask([only.problem, ...only.errors.map(({ text }) => text)])
   return joinBlocks([
     ...(traffic === null
       ? []
@@ -42,7 +51,7 @@ export const callsPretty = (original: CallsReport, options: ReporterOptions = {}
             ),
             ...sentence(page, `${error.code}: ${error.message}`),
           ]),
-      ...notes.flatMap((note) => sentence(page, note)),
+      ...[...notes, ...maskNotes].flatMap((note) => sentence(page, note)),
       ...stepsBlock(page, nextSteps, 2),
     ],
     clusterLine(report)

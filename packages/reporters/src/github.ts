@@ -57,7 +57,7 @@ export const github: Reporter = (original) => {
 }
 
 const summaryOf = (report: Report): Annotation => {
-  const { answer, effect, caveats, omissions, result } = summarize(report, { problemsOnly: true })
+  const { answer, effect, caveats, omissions, maskNotes, result } = summarize(report, { problemsOnly: true })
   return {
     level: verdictLevels[shownVerdict(report)],
     title: answer,
@@ -67,6 +67,7 @@ const summaryOf = (report: Report): Annotation => {
       result.text,
       ...report.gate.reasons.slice(0, maxReasons).map(({ text }) => text),
       ...omissions.map(({ text }) => text),
+      ...maskNotes,
     ].join('\n'),
   }
 }

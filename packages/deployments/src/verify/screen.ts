@@ -1,5 +1,5 @@
 import { agree, counted } from '@restate-preflight/core'
-import { durationText, elapsed } from '@restate-preflight/core/host'
+import { durationText, elapsed, explainMask } from '@restate-preflight/core/host'
 import type { CiResult, ReporterOptions } from '@restate-preflight/reporters'
 import {
   beside,
@@ -61,7 +61,7 @@ const screenOf = (page: Page, report: VerifyReport, hint: string): string => {
       ...(report.warnings ?? [])
         .flatMap(({ message }) => sentence(`Warning: ${message}`))
         .map(page.style.warning),
-      ...report.notes.flatMap(sentence),
+      ...[...report.notes, ...explainErrors(report, shown)].flatMap(sentence),
       ...mainStepsBlock(page, report.nextSteps, 2),
     ],
     beside(page, subjectOf(report).flatMap(sentence).map(page.style.faint), hint),
@@ -73,7 +73,7 @@ export const verifyForCi = (report: VerifyReport): CiResult => ({
   command: 'verify',
   result: report.result,
   headline: [report.because, extentOf(report)].filter((part) => part !== '').join(', '),
-  details: [...subjectOf(report), ...report.notes],
+  details: [...subjectOf(report), ...report.notes, ...explainErrors(report, report.handlers)],
   warnings: report.warnings?.map(({ message }) => message),
   cases: report.handlers.map(({ service, handler, result, before, after, error }) => ({
     service,
@@ -92,6 +92,9 @@ export const verifyForCi = (report: VerifyReport): CiResult => ({
   startedAt: report.run.startedAt,
   durationMs: report.run.durationMs,
 })
+
+const explainErrors = ({ because, notes }: VerifyReport, shown: readonly Handler[]): readonly string[] =>
+  explainMask([because, ...notes, ...shown.map(({ error }) => error)])
 
 /** The number of handlers without `-v`. */
 const maxShown = 12

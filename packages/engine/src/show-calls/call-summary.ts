@@ -1,5 +1,5 @@
 import { agree, counted } from '@restate-preflight/core'
-import { type DescribedCall, handlerKey } from '@restate-preflight/core/host'
+import { type DescribedCall, explainMask, handlerKey } from '@restate-preflight/core/host'
 import type { Service } from '@restate-preflight/core/model'
 import { shortList } from '../short-list.ts'
 
@@ -15,7 +15,7 @@ export const summarizeCalls = (
       ),
     ),
   )
-  return largestFirst(calls, handlerKey).flatMap(([target, own]) => {
+  const lines = largestFirst(calls, handlerKey).flatMap(([target, own]) => {
     const errors = largestFirst(own, errorOf).filter(([error]) => error !== '')
     const keys = own.flatMap(({ key }) => (key !== undefined && exclusive.has(target) ? key : [])).sort()
     return [
@@ -29,6 +29,7 @@ export const summarizeCalls = (
           ]),
     ]
   })
+  return [...lines, ...explainMask(lines)]
 }
 
 const maxErrors = 3

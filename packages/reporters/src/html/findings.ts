@@ -39,7 +39,7 @@ export const findingsSection = (report: Report, summary: Summary, options: CardO
 /** At most `limit` findings. Notes, consequences and transient findings are collapsed. */
 export const findingCards = (
   report: Report,
-  { findings }: Summary,
+  { findings, maskNotes }: Summary,
   options: CardOptions,
   limit = maxFindings,
 ): Markup => {
@@ -57,7 +57,8 @@ export const findingCards = (
     ${counted(left, 'more finding')} ${agree(left, 'is', 'are')} not shown. To see all of them, use
     <code>-o json</code>.
   </p>`
-  return html`${shown.map(card)}${others.length > 0 ? collapsed : null}${left > 0 ? note : null}`
+  const masked = maskNotes.map((text) => html`<p class="note">${prose(text)}</p>`)
+  return html`${shown.map(card)}${masked}${others.length > 0 ? collapsed : null}${left > 0 ? note : null}`
 }
 
 /** What to do about the state of the cluster, without the steps that a finding has. */

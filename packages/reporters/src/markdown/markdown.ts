@@ -39,6 +39,7 @@ const within = (original: Report, maxLength: number, verbose = false): string =>
     ...heading(report, summary),
     ...(verbose ? [gateLine(report)] : []),
     ...findingsTable([...full, ...waived, ...others], report),
+    ...summary.maskNotes.map(safe),
     ...[...summary.errors.map(describeError), ...summary.omissions].flatMap(omissionBlocks),
     ...changeList(report),
     ...unknownTable(summary),

@@ -53,6 +53,7 @@ export const pretty: Reporter = (original, options = {}) => {
     openingLines(page, report, summary),
     pluginLines(page, summary),
     ...problems,
+    summary.maskNotes.flatMap((note) => wrap(note, textWidth(page))).map(page.style.faint),
     // Notes would distract from what has failed.
     isBrief || report.verdict === 'failing' ? [] : noteLines(page, summary),
     hidden === '' ? [] : wrap(hidden, textWidth(page)),

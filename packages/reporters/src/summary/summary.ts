@@ -5,7 +5,13 @@
  */
 
 import type { ErrorRecord, Finding } from '@restate-preflight/core'
-import { capitalized, describeNewerRelease, isHiddenByWaiver, standingOf } from '@restate-preflight/core/host'
+import {
+  capitalized,
+  describeNewerRelease,
+  explainMask,
+  isHiddenByWaiver,
+  standingOf,
+} from '@restate-preflight/core/host'
 import type { CheckReport, Report, Scope } from '@restate-preflight/engine'
 import { clusterTitle, verdictGlyphs, verdictTones } from '../phrases.ts'
 import { countedFirst } from '../standing.ts'
@@ -28,6 +34,8 @@ export interface Summary extends Headline {
   readonly plugins: readonly PluginLine[]
   readonly unchecked: readonly UncheckedPlugins[]
   readonly findings: ShownFindings
+  /** What `***` means, if a finding that is shown in full has it. */
+  readonly maskNotes: readonly string[]
   /** The checks without a result. */
   readonly unknown: readonly CheckReport[]
   /** Why checks could not run, as far as no finding explains it, without repetitions. */
@@ -65,13 +73,16 @@ export const summarize = (report: Report, options: SummaryOptions = {}): Summary
   const unexplained = report.checks
     .flatMap(({ unknown }) => unknown)
     .filter(({ causedBy }) => causedBy === null)
+  const findings = sortFindings(report)
+  const inFull = verbose ? report.findings : findings.open
   return {
     mark: markOf(report),
     ...buildHeadline(report, title),
     caveats: isQuietPass ? caveats : [...caveats, ...findSetupNotes(report)],
     plugins: problemsOnly ? [] : checkedPlugins(report),
     unchecked: problemsOnly ? [] : unchecked,
-    findings: sortFindings(report),
+    findings,
+    maskNotes: explainMask(inFull.flatMap(({ summary, details }) => [summary, details])),
     unknown: unknownChecks(report),
     errors: distinctErrors(unexplained.map(({ error }) => error)),
     omissions: findOmissions(report, verbose),
