@@ -4,8 +4,10 @@ import { createServer } from 'node:http'
 import { DatabaseSync } from 'node:sqlite'
 import { text } from 'node:stream/consumers'
 import { zstdDecompressSync } from 'node:zlib'
+import { restateBinary } from '@restate-preflight/local-cluster'
 import { listen, until } from '@restate-preflight/local-cluster/harness'
 import { type Context, object, type ObjectContext, service, TerminalError } from '@restatedev/restate-sdk'
+import { execa } from 'execa'
 import { describe, expect, it } from 'vitest'
 import { apartFromPace, fixture, preflight } from '../../src/preflight.ts'
 import { stopAfterFailure } from '../../src/stop-after-failure.ts'
@@ -37,6 +39,40 @@ const errors: Readonly<Record<string, string>> = {
   hook: `POST https://hooks.example/services/T0/B0/${secret('Hook')} failed with status 502`,
   plain: 'Basic authentication failed for http://shop:8080/orders/1234',
 }
+
+/** A call ends with each of these errors. */
+const forms = [
+  `502 for {"headers":{"X-Api-Key":["${secret('List')}"]}}`,
+  `refused {"credentials":{"user":"app","value":"${secret('Object')}"}}`,
+  `no login { 'set-cookie': [ 'sid=${secret('SetCookie')}; Path=/' ] }`,
+  `refused, Cookie: theme=dark; sid=${secret('Cookie')}`,
+  `bad settings {'password': b'${secret('Bytes')}'}`,
+  `refused {"password"=>"${secret('Arrow')}"}`,
+  `Config { password: Some("${secret('Option')}") }`,
+  `fault in <Password>${secret('Element')}</Password>`,
+  `no mail for {"user":"app","pass":"${secret('Pass')}"}`,
+  `DB_PASS=${secret('Variable')} is wrong`,
+  `rejected jwt=${secret('Jwt')}`,
+  `masterKey: ${secret('MasterKey')}`,
+  String.raw`refused {"url":"postgres:\/\/app:${secret('Escaped')}@db.example\/shop"}`,
+  `cannot open app:${secret('Dsn')}@tcp(db.example:3306)/shop`,
+  `Command failed: backup --password ${secret('Flag')} shop`,
+]
+const harmless = [
+  'cannot fetch token: 401 Unauthorized',
+  'invalid password: too short',
+  'failed to load credentials: NoCredentialProviders: no valid providers in chain',
+  'max_tokens: 200000 > 64000',
+  'NoSuchKey: s3://invoices/2027/01/3f2b8c1e-7d4a-4e9b-a6c2-91d0e5f7b834/invoice.pdf',
+  'GET https://files.example/exports/CustomerStatement2027Q1.csv returned 403',
+]
+const endings = Object.fromEntries(
+  [...forms, ...harmless].map((message, index) => [
+    `form${index}`,
+    () => Promise.reject(new TerminalError(message)),
+  ]),
+)
+
 const retryPolicy = { maxAttempts: 1_000, initialInterval: 500, maxInterval: 2_000 }
 const fails = (message: string, step = `call token=${secret('Step')}`): Handler =>
   after((context) => context.run(step, () => Promise.reject(new Error(message))))
@@ -45,7 +81,7 @@ const cart = (add: Handler) =>
   service({
     name: 'Cart',
     description: `Call it with Authorization: Bearer ${secret('Documentation')}`,
-    metadata: { team: 'shop', apiKey: secret('ServiceMetadata') },
+    metadata: { team: 'shop', 'secrets-backend': 'vault', apiKey: secret('ServiceMetadata') },
     handlers: { add },
     options: { retryPolicy },
   })
@@ -55,6 +91,7 @@ const others = [
   ...Object.entries(errors).map(([name, message]) =>
     service({ name, handlers: { run: fails(message) }, options: { retryPolicy } }),
   ),
+  service({ name: 'Forms', handlers: endings }),
   service({
     name: 'Ended',
     handlers: { run: () => Promise.reject(new TerminalError(`refused, api_key=${secret('Terminal')}`)) },
@@ -75,6 +112,7 @@ const others = [
 /** Quotes the facts in a finding, as a custom check may. */
 const plugin = `import { defineCheck, defineFact, definePlugin, facts } from 'restate-preflight'
 const status = defineFact('acme.status', () => ({ note: 'Bearer ${secret('Collected')}', url: 'https://a/${secret('CollectedPath')}' }))
+const repository = defineFact('acme.repository', () => ({ secretScanning: 'enabled', secret: 'mounted', dbPass: '${secret('Field')}' }), { plain: ['secret'] })
 const broken = defineFact('acme.broken', () => { throw new Error('password=${secret('CollectorError')}') })
 const quoting = (name, wanted) => defineCheck({
   id: 'acme/' + name, should: 'be quoted', severity: 'high', facts: wanted,
@@ -83,6 +121,7 @@ const quoting = (name, wanted) => defineCheck({
 export default definePlugin('acme', [
   quoting('registry', { services: facts.services, deployments: facts.deployments }),
   quoting('status', { status }),
+  quoting('repository', { repository }),
   quoting('broken', { broken }),
 ])`
 
@@ -142,6 +181,7 @@ describe('no secret leaves', () => {
     )
     for (const name of [...Object.keys(errors), 'Ended', 'Waiting', `Session/sk_live_${secret('ObjectKey')}`])
       await send(`${name}/run`, 12)
+    for (const name of Object.keys(endings)) await send(`Forms/${name}`, 12)
     previous = await registerAtSecretPath('Previous', works)
     await callOften('Cart/add')
     release = await registerAtSecretPath('Release', fails(`Bearer ${secret('ReleaseError')}`, 'price'))
@@ -197,8 +237,32 @@ describe('no secret leaves', () => {
     expect(all).toMatch(/https:\/\/hooks\.example\/services\/T0\/B0\/\*{3}\w{8} failed with status 502/)
     expect(all).toContain('password=*** refused by db:5432')
     expect(all).toContain(errors['plain'])
-    expect(all).toContain('"metadata":{"apiKey":"***","team":"shop"}')
+    expect(all).toContain('"metadata":{"apiKey":"***","secrets-backend":"vault","team":"shop"}')
     expect(all).toContain('{"note":"Bearer ***"')
+    expect(all).toContain('{"secretScanning":"enabled","secret":"mounted","dbPass":"***"}')
+  })
+
+  it('in any usual form, and an error without one stays whole', async () => {
+    const snapshot = await readFile(`${folder}/snapshot.json`, 'utf8')
+    expect(findSecrets(snapshot)).toEqual([])
+    for (const form of forms)
+      expect(snapshot).toContain(JSON.stringify(`[500] ${form.slice(0, 7)}`).slice(0, -1))
+    for (const error of harmless) expect(snapshot).toContain(`[500] ${error}"`)
+  })
+
+  it('and the commands of the note show the whole error', async () => {
+    const askRestate = async (...args: readonly string[]) =>
+      (await execa(restateBinary(), args, { env: { RESTATE_ADMIN_URL: adminUrl, HOME: fixture('') } })).stdout
+    const findExample = async (target: string) => {
+      const { text: shown } = await run('calls', target)
+      expect(shown.split('has replaced possible secrets')).toHaveLength(2)
+      return /inv_\w+/.exec(shown)?.[0] ?? ''
+    }
+    expect(await askRestate('invocations', 'describe', await findExample('Ended/run'))).toContain(
+      secret('Terminal'),
+    )
+    const query = `SELECT event_json FROM sys_journal_events WHERE id = '${await findExample('hook/run')}'`
+    expect(await askRestate('sql', '--jsonl', query)).toContain(secret('Hook'))
   })
 
   it('in the pages, alerts and log of serve', async () => {
