@@ -40,7 +40,7 @@ const ask = (cluster: ClusterBuilder, name: string, { node = '', accept = [] as 
 describe('the image in can-i configure', () => {
   it.each([
     [['1.8.1'], 'restatedev/restate:1.5', 'which is newer than 1.5.0'],
-    [['1.8.1'], 'mirror.example/restate:1.7', 'which is newer than 1.7.13'],
+    [['1.8.1'], 'mirror.example/restate:1.7', 'which is newer than 1.7.14'],
     [['1.8.1'], 'restatedev/restate:1.8.0', 'which is newer than 1.8.0'],
     [['1.6.2'], 'restatedev/restate:1.8', 'cannot skip a minor version'],
     [['1.7.2'], 'restatedev/restate:1.8.1', 'needs 1.7.3 or later'],
