@@ -2,9 +2,8 @@ import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import type { Manifest } from '@restate-preflight/core/host'
 import { openAdminClient } from '../admin/admin-client.ts'
 import type { RawConnection } from '../admin/registry.ts'
-import type { Candidate } from './candidate.ts'
+import { parseDeploymentAddress } from './candidate.ts'
 import { discoveredIn, type RawRegistered } from './contracts.ts'
-import { ignoredOptions } from './known-address.ts'
 import { adminEndpointIn, type AdminOptions } from './with-deployment-facts.ts'
 
 /** Many endpoints cannot be reached from a pipeline, which must not delay it for long. */
@@ -15,11 +14,8 @@ const timeoutMs = 3_000
  * Restate may reach other code at that address. Never rejects.
  */
 export const readBothManifests = async (
-  {
-    snapshot,
-    id,
-    candidate,
-  }: { readonly snapshot: Snapshot; readonly id: string; readonly candidate: Candidate },
+  snapshot: Snapshot,
+  id: string,
   options: AdminOptions,
   signal: AbortSignal,
 ): Promise<{ readonly registered: Manifest; readonly offered: Manifest } | null> => {
@@ -30,16 +26,19 @@ export const readBothManifests = async (
       options,
       signal,
     )
-    if (isLoopback(candidate.address) && !isLoopback(admin.url)) return null
     using client = await openAdminClient(admin)
     const raw = (await client.get(`/deployments/${encodeURIComponent(id)}`, signal)) as RawRegistered &
       RawConnection
+    if (raw.uri === undefined || (isLoopback(raw.uri) && !isLoopback(admin.url))) return null
     // A proxy can route by the registered headers. They can be secrets, so they are not sent from here.
-    if (Object.keys(raw.additional_headers ?? {}).length > 0 || ignoredOptions(candidate, raw).length > 0)
-      return null
+    if (Object.keys(raw.additional_headers ?? {}).length > 0) return null
     const { discover } = await import('./discover.ts')
     const useHttp1 = raw.http_version === 'HTTP/1.1'
-    const offered = await discover({ ...candidate, useHttp1, ca: admin.tls?.ca }, timeoutMs, signal)
+    const offered = await discover(
+      { ...parseDeploymentAddress(raw.uri), useHttp1, ca: admin.tls?.ca },
+      timeoutMs,
+      signal,
+    )
     return { registered: discoveredIn(raw), offered }
   } catch {
     return null

@@ -108,7 +108,7 @@ const whyWaiting = ({ rule, because, notes }: ReleaseResult): string =>
   rule === 'not-registered' ? [`${because}.`, ...notes].join(' ').replace(/\.$/, '') : because
 
 /** `all` is sorted by age. A word that is both a host and a service means the host. */
-const deploymentNamed = (all: readonly Deployment[], word: string | null): Deployment | undefined =>
+export const deploymentNamed = (all: readonly Deployment[], word: string | null): Deployment | undefined =>
   word !== null && deploymentsMatching(all, word).length > 0
     ? findDeployment(all, word)
     : all.findLast(({ services }) => word === null || services.includes(word))

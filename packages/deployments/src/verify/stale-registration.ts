@@ -6,13 +6,13 @@
 
 import { facts, preflight, type Snapshot, valueOf } from '@restate-preflight/core'
 import { addressArgument, type Manifest, toAction } from '@restate-preflight/core/host'
-import { deploymentsMatching, type DriveInput, shortList } from '@restate-preflight/engine/parts'
+import { type DriveInput, shortList } from '@restate-preflight/engine/parts'
 import { changedServices } from '../can-i/changes.ts'
-import type { ReleaseQuestion, VerifyProgress } from './find-release.ts'
+import { deploymentNamed, type ReleaseQuestion, type VerifyProgress } from './find-release.ts'
 import type { SmokeResult } from './smoke-test.ts'
 
 export interface ComparisonInput extends DriveInput<VerifyProgress>, ReleaseQuestion {
-  /** Set if the deployment was named by its URL. Resolves to null if its manifests cannot be compared. */
+  /** Resolves to null if the manifests of the deployment cannot be compared. */
   readonly readManifests?:
     | ((
         snapshot: Snapshot,
@@ -33,11 +33,14 @@ export const withStaleRegistration = async (
   untilMs: number,
 ): Promise<SmokeResult> => {
   if (result.result === 'failed' || result.error !== null || result.rule === 'superseded') return result
-  const changes = await lastingChanges(input, snapshot, Math.max(untilMs, input.clock.now() + minimumMs))
+  const deployment = deploymentNamed(valueOf(snapshot, facts.deployments) ?? [], input.deployment)
+  if (deployment === undefined) return result
+  const endMs = Math.max(untilMs, input.clock.now() + minimumMs)
+  const changes = await lastingChanges(input, snapshot, deployment.id, endMs)
   if (changes.length === 0) return result
   const step = toAction({
     text: 'If old pods still answer, finish the rollout and verify again. Otherwise, register with --force, because Restate ignores a known address without it. First check that this is safe:',
-    command: preflight('can-i', 'register', addressArgument(input.deployment ?? ''), '--force'),
+    command: preflight('can-i', 'register', addressArgument(deployment.address), '--force'),
   })
   return {
     ...result,
@@ -52,17 +55,16 @@ export const withStaleRegistration = async (
 
 /** Each read has a new connection. One answer that matches is enough, because the others can come from old pods. */
 const lastingChanges = async (
-  { deployment: address, readManifests, clock, signal, onProgress }: ComparisonInput,
+  { readManifests, clock, signal, onProgress }: ComparisonInput,
   snapshot: Snapshot,
+  id: string,
   untilMs: number,
 ): Promise<readonly string[]> => {
-  if (readManifests === undefined || address === null) return []
-  const deployment = deploymentsMatching(valueOf(snapshot, facts.deployments) ?? [], address).at(-1)
-  if (deployment === undefined) return []
+  if (readManifests === undefined) return []
   let changes: readonly string[] = []
   let differsAtMs = -Infinity
   while (!signal.aborted && clock.now() < untilMs) {
-    const manifests = await readManifests(snapshot, deployment.id)
+    const manifests = await readManifests(snapshot, id)
     if (manifests !== null) {
       changes = changedServices(manifests.registered, manifests.offered)
       differsAtMs = clock.now()

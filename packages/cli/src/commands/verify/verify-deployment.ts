@@ -37,18 +37,15 @@ export const verifyDeployment = async (
     run.progress.done()
     process.stderr.write(`${printable(note)}\n`)
   }
-  const candidate = name === undefined || isWord(name) ? undefined : parseDeploymentAddress(name)
-  await using gateway = candidate && (await gatewayOf(settings))
+  await using gateway = await gatewayOf(settings)
   return await verify({
     ...input,
     ...common,
     deployment: named ?? deploymentIn(name),
     minCalls: minCallsOf(command.length > 0),
     smokeTest: smokeTestOf(command, run),
-    readManifests:
-      candidate &&
-      ((snapshot, id) =>
-        readBothManifests({ snapshot, id, candidate }, adminOptionsOf(settings, gateway), run.signal)),
+    readManifests: (snapshot, id) =>
+      readBothManifests(snapshot, id, adminOptionsOf(settings, gateway), run.signal),
     onProgress: progressOf(run),
   })
 }

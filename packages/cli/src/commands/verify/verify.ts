@@ -24,7 +24,7 @@ For a service with little traffic, put a smoke test after --. It runs after the 
 
 With -o sh=FILE, it writes the rollback as a shell script, to be run after exit code 1. After a pass or an error, that script does nothing.
 
-Exit codes: 0 no clear rise in failed or late calls, 1 it does worse, does not work or fails the smoke test, 2 invalid usage or the smoke test cannot start, 3 too few calls, they could not be read, the endpoint at URL differs from its registration, or the smoke test outlasts --for.`
+Exit codes: 0 no clear rise in failed or late calls, 1 it does worse, does not work or fails the smoke test, 2 invalid usage or the smoke test cannot start, 3 too few calls, they could not be read, its endpoint differs from its registration, or the smoke test outlasts --for.`
   static override examples = [
     '<%= config.bin %> verify',
     '<%= config.bin %> verify http://cart-v8:9080 --admin-url http://localhost:9070',
