@@ -238,7 +238,7 @@ describe('queries', () => {
     const snapshot = await collect({ admin: api.admin, ingress: { url: new URL(ingress.url) } })
     expect(valueOf(snapshot, facts.probes)?.ingresses[0]).toMatchObject({ answered: [0, 1] })
     expect(valueOf(snapshot, facts.invocations)).toEqual({ open: [], succeeded: [], delivering: [] })
-    expect(api.queries).toEqual(['size', 'size'])
+    expect(api.queries.filter((name) => name !== 'registry')).toEqual(['size', 'size'])
   })
 
   it.each([

@@ -10,6 +10,9 @@ import { expect, it, vi } from 'vitest'
 import { type AdminClient, openAdminClient } from '../src/admin/admin-client.ts'
 import { callsIdleSince, callsWithoutSteps, describedCalls } from '../src/admin/call-lookups.ts'
 import { originsOf } from '../src/admin/error-origins.ts'
+import { childrenQuery } from '../src/admin/child-calls.ts'
+import { futureQuery } from '../src/admin/future-calls.ts'
+import { viewQuery } from '../src/admin/registry-views.ts'
 import { listingQuery } from '../src/admin/listing-query.ts'
 import { loopsQuery } from '../src/admin/loops.ts'
 import { queries } from '../src/admin/queries.ts'
@@ -144,15 +147,18 @@ const sendAll = async (client: AdminClient, services: number): Promise<void> => 
   const open = await query<{ id: string }>(listingQuery({ places: [{ service: 'Open' }] }, true))
   const largestBatch = open.slice(0, 500).map(({ id }) => id)
   for (const lookUp of [callsWithoutSteps, describedCalls]) await lookUp(largestBatch, query)
-  await callsIdleSince(Date.now(), largestBatch, query)
+  await callsIdleSince({ sinceMs: Date.now(), countedMs: Date.now() }, largestBatch, query)
   for (const sql of [
     ...[sample, undefined].flatMap((own) => [
       queries.stalled(true, own),
       queries.blocked(own),
       queries.waits(5_000, own),
       loopsQuery(own),
+      childrenQuery(own),
+      futureQuery(own),
     ]),
     ...[false, true].map((failing) => listingQuery({ places: [{ service: 'Open' }], failing }, true)),
+    viewQuery,
     queries.attempts,
     queries.partitions,
     queries.ready,

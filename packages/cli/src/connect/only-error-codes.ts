@@ -46,8 +46,11 @@ export const withOnlyErrorCodes = (snapshot: Snapshot): Snapshot => {
 }
 
 /** Keys, and the names of steps and signals, can be built from the input of a call. */
-export const withoutPayload = ({ name, ...rest }: CallPosition): CallPosition =>
-  name !== undefined && (rest.kind === 'call' || rest.kind === 'limit') ? { ...rest, name } : rest
+export const withoutPayload = ({ name, holder, ...rest }: CallPosition): CallPosition => ({
+  ...rest,
+  ...(name !== undefined && (rest.kind === 'call' || rest.kind === 'limit') && { name }),
+  ...(holder && { holder: { handler: holder.handler, ...withoutPayload(holder) } }),
+})
 
 /** An error without its text. A status code at its beginning is kept: `[400] text hidden`. */
 const onlyErrorCode = (text: string): string => `${/^\[\d{1,5}\] /.exec(text)?.[0] ?? ''}text hidden`

@@ -10,6 +10,8 @@ export interface AdminClient extends Disposable {
   get(path: string, signal: AbortSignal): Promise<unknown>
   /** The rows of a SQL query. Restate rejects statements that would change data. Columns that are null are missing. */
   query<Row>(sql: string, signal: AbortSignal): Promise<readonly Row[]>
+  /** The same on a connection of its own, which a load balancer can send to another server. */
+  queryOnNewConnection<Row>(sql: string, signal: AbortSignal): Promise<readonly Row[]>
   /** The number of requests so far, and the size of their responses. */
   cost(): { readonly requests: number; readonly bytes: number }
 }
@@ -21,9 +23,14 @@ export const openAdminClient = (endpoint: AdminEndpoint): Promise<AdminClient> =
 const clientOf = (endpoint: AdminEndpoint): AdminClient => {
   const exchange = openExchange(endpoint)
   const cost = { requests: 0, bytes: 0 }
-  const json = async (path: string, body: object | undefined, signal: AbortSignal): Promise<unknown> => {
+  const json = async (
+    path: string,
+    body: object | undefined,
+    signal: AbortSignal,
+    over = exchange,
+  ): Promise<unknown> => {
     cost.requests += 1
-    const reply = await exchange.send(path, body, signal)
+    const reply = await over.send(path, body, signal)
     cost.bytes += Buffer.byteLength(reply.text)
     return jsonOf(reply, `${body === undefined ? 'GET' : 'POST'} ${endpoint.url}${path}`, endpoint)
   }
@@ -32,6 +39,10 @@ const clientOf = (endpoint: AdminEndpoint): AdminClient => {
     get: (path, signal) => json(path, undefined, signal),
     query: async <Row>(query: string, signal: AbortSignal) =>
       rowsIn<Row>(await json('/query', { query }, signal), endpoint.url),
+    queryOnNewConnection: async <Row>(query: string, signal: AbortSignal) => {
+      using own = openExchange(endpoint)
+      return rowsIn<Row>(await json('/query', { query }, signal, own), endpoint.url)
+    },
     cost: () => ({ ...cost }),
     [Symbol.dispose]: () => exchange[Symbol.dispose](),
   }

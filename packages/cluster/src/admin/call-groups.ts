@@ -49,6 +49,7 @@ export const callGroupsIn = (
     ...(row.erred !== undefined && { erredSeconds: ageOf(row.erred) }),
     ...(row.example !== undefined && { example: row.example }),
     ...(row.caller !== undefined && { caller: row.caller }),
+    ...(row.retention === 'result' && { keepsOnlyResult: true }),
   })
   const ofCounts = (row: CountRow): CallGroup | [] => {
     const { result, status, reason = '' } = row

@@ -22,3 +22,7 @@ export const placeColumns =
 /** The column `waits`: whether the SDK has reported a wait. Restate 1.6 does not show that. */
 export const waitsColumn = (showsWaits: boolean): string =>
   `${showsWaits ? 'last_awaiting_on_future_json IS NOT NULL' : 'false'} AS waits`
+
+/** The column `retention`: what Restate keeps of an open call after its end. It is null if that is the whole journal, as by default. */
+export const retentionColumn = `CASE WHEN c.status = 'completed' OR CAST(journal_retention AS BIGINT) > 0 THEN NULL
+        WHEN CAST(completion_retention AS BIGINT) > 0 THEN 'result' ELSE 'nothing' END AS retention`

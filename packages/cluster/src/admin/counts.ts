@@ -16,6 +16,8 @@ export interface GroupRow extends HandlerRow {
   readonly is_sampled: boolean
   readonly count: number
   readonly caller?: string
+  /** See `retentionColumn`. */
+  readonly retention?: 'result' | 'nothing'
   readonly example?: string
   readonly first_start: number
   readonly last_start: number

@@ -1,13 +1,13 @@
 import { compareText } from '@restate-preflight/core'
 import { countOf, freshSeconds, handlerKey, maskAddress } from '@restate-preflight/core/host'
 import type { CallState, Deployment, DeploymentFailure, FailingCalls } from '@restate-preflight/core/model'
-import { type CountRow, type HandlerRow, secondsOf, successesBy } from './counts.ts'
+import { type CountRow, type GroupRow, type HandlerRow, secondsOf, successesBy } from './counts.ts'
 import { errorText } from './error-text.ts'
 import { maxIds, vagueError } from './outcome-queries.ts'
 import { utcMs } from './queries.ts'
 
 /** The columns of `openQuery` that describe a failure. */
-export interface FailingRow extends HandlerRow {
+export interface FailingRow extends HandlerRow, Pick<GroupRow, 'retention'> {
   readonly state: CallState
   readonly count: number
   readonly example: string
@@ -79,6 +79,7 @@ export const failingCallsIn = (
       ...(failedOn !== undefined && { failedOn }),
       ...(isRecovering(row, own, context.nowMs) && { isRecovering: true }),
       ...(row.resumed === 'failed' && { hasFailedAgain: true }),
+      ...(row.retention !== undefined && { lacksJournal: true }),
       partitionKeys: row.partition_keys.map(roughly),
     }
   })
@@ -96,6 +97,7 @@ const merged = (older: FailingRow, newer: FailingRow): FailingRow => {
     count: older.count + newer.count,
     queued: (older.queued ?? 0) + (newer.queued ?? 0),
     example: older.example,
+    ...((older.retention ?? newer.retention) !== undefined && { retention: 'nothing' }),
     ids: [...(older.ids ?? []), ...(newer.ids ?? [])].slice(0, maxIds),
     first_since: older.first_since,
     newest: [...newer.newest, ...older.newest].sort((a, b) => b - a).slice(0, 20),

@@ -8,7 +8,6 @@ export const listingQuery = (selection: CallQuery, hasScheduler: boolean): strin
   const {
     places,
     failing = false,
-    statuses,
     asOf,
     after,
     idleSince,
@@ -19,7 +18,7 @@ export const listingQuery = (selection: CallQuery, hasScheduler: boolean): strin
   } = selection
   const where = [
     `(${places.map(placeSql).join(' OR ') || 'false'})`,
-    statuses === undefined ? "status <> 'completed'" : among('status', statuses),
+    statusSql(selection),
     ...(failing ? failingSql(selection) : []),
     ...(asOf == null ? [] : [`since <= ${Date.parse(asOf)}`]),
     ...(after === undefined ? [] : [`since > ${Date.parse(after)}`]),
@@ -40,6 +39,20 @@ export const listingQuery = (selection: CallQuery, hasScheduler: boolean): strin
 }
 
 const nowMs = 'CAST(now() AS BIGINT) / 1000000'
+
+/**
+ * A report counts calls by the status that they have at its time, `asOf`. Restate later suspends those that still wait, and pauses those
+ * that still fail. Neither is progress, so they stay selected.
+ */
+const statusSql = ({ statuses, failing, asOf, idleSince, withoutWaiting }: CallQuery): string => {
+  if (statuses === undefined) return "status <> 'completed'"
+  const conditions = [among('status', statuses)]
+  if (statuses.includes('running') && idleSince !== undefined && withoutWaiting !== true)
+    conditions.push(suspendedSince(asOf))
+  if (statuses.includes('backing-off') && failing === true && asOf != null)
+    conditions.push(`status = 'paused' AND changed > ${Date.parse(asOf)}`)
+  return `(${conditions.join(' OR ')})`
+}
 
 /** Restate renews the time of a call when it suspends it. Only the journal shows whether such a call has also made progress. */
 const suspendedSince = (asOf: CallQuery['asOf']): string =>
@@ -72,8 +85,8 @@ const failingSql = ({ statuses = invokedStatuses, withError, codes, asOf }: Call
 
 const errorCode = `coalesce(regexp_match(event, '"restate_doc_error_code":"(\\w+)"')[1], last_failure_error_code, '')`
 
-const placeSql = ({ service, handler, deployment }: CallQuery['places'][number]): string =>
-  Object.entries({ service, handler, deployment })
+const placeSql = ({ service, handler, deployment, call: id }: CallQuery['places'][number]): string =>
+  Object.entries({ service, handler, deployment, id })
     .flatMap(([column, value]) =>
       value === undefined ? [] : value === null ? `${column} IS NULL` : `${column} = ${sqlText(value)}`,
     )

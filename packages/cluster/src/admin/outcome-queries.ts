@@ -1,6 +1,6 @@
 import { sqlText } from '@restate-preflight/core/host'
 import { durationSteps } from '@restate-preflight/core/model'
-import { callStatus, joinCallTables } from './call-rows.ts'
+import { callStatus, joinCallTables, retentionColumn } from './call-rows.ts'
 import { waitingColumn } from './ended-waits.ts'
 import { maxRows } from './queries.ts'
 import { quickColumn, quickCounters } from './quick-durations.ts'
@@ -42,7 +42,7 @@ export const countsQuery = (scope: CallScope): string => `-- restate-preflight: 
           WHEN failure IN (${cancellations}) THEN ${results.cancelled} ELSE ${results.failed} END AS result
       FROM ${weighted(callsIn(scope, false), scope.sample)} WHERE ${countsEnded(scope)} OR ended IS NULL
     ), bins AS (
-      SELECT service, handler, deployment, status, invoked_by, caller, result, is_sampled,
+      SELECT service, handler, deployment, status, invoked_by, caller, result, is_sampled, retention,
         CASE WHEN result = ${results.open} THEN ${periods.recent} WHEN age >= ${windowSeconds * 1_000} THEN ${periods.earlier}
           WHEN age BETWEEN 10000 AND 30000 THEN ${periods.lately} ELSE ${periods.recent} END AS period,
         CASE ${durationSteps.map((seconds, step) => `WHEN took < ${seconds * 1_000} THEN ${step}`).join(' ')}
@@ -56,7 +56,7 @@ export const countsQuery = (scope: CallScope): string => `-- restate-preflight: 
         min(created_at) AS created, max(created_at) AS last_created, max(scheduled_start_at) AS last_due,
         min(scheduled_start_at) AS first_due, ${successIds(scope)} AS success_ids,
         ${scope.listsIds ? openIds : "''"} AS open_ids
-      FROM calls GROUP BY ${columns(15)}
+      FROM calls GROUP BY ${columns(16)}
     ), compared AS (
       SELECT *, result = ${results.failed} AND first < coalesce(CASE WHEN deployment IS NULL
         THEN min(CASE WHEN result = ${results.succeeded} THEN last END) OVER (PARTITION BY service, handler)
@@ -64,13 +64,13 @@ export const countsQuery = (scope: CallScope): string => `-- restate-preflight: 
         END, first + 1) AS in_a_row
       FROM bins
     )
-    SELECT service, handler, deployment, status, invoked_by, caller, result, is_sampled, period, steps, in_a_row, sum(count) AS count,
+    SELECT service, handler, deployment, status, invoked_by, caller, result, is_sampled, retention, period, steps, in_a_row, sum(count) AS count,
       sum(estimate) AS estimate, min(first_due) AS first_due, min(success_ids) AS success_ids,
       min(last) AS last_ms, max(first) AS first_ms, min(reason) AS reason, min(example) AS example, min(erred) AS erred,
       min(first_start) AS first_start, max(last_start) AS last_start, sum(took_ms) AS took_ms,
       ${quickColumn(`result = ${results.succeeded} AND period <> ${periods.earlier} AND steps = 0 AND sum(count) > 1`)},
       min(created) AS created, max(last_created) AS last_created, max(last_due) AS last_due, min(open_ids) AS open_ids, now() AS now
-    FROM compared GROUP BY ${columns(11)}, age_bin, took_bin, era, kind LIMIT ${maxRows + 1}`
+    FROM compared GROUP BY ${columns(12)}, age_bin, took_bin, era, kind LIMIT ${maxRows + 1}`
 
 /**
  * The table `states`, which shows for each call that is queued, running or paused why it has not ended.
@@ -117,7 +117,7 @@ export const openStates = (scope: CallScope): string => `
 
 /** Groups the rows of `openStates` by state, error and age. */
 export const openQuery = (scope: CallScope): string => `-- restate-preflight: open${openStates(scope)}
-    SELECT service, handler, deployment, caller, is_sampled, state, state = 'running' AND waits AS waits,
+    SELECT service, handler, deployment, caller, is_sampled, retention, state, state = 'running' AND waits AS waits,
       coalesce(regexp_match(event, '"restate_doc_error_code":"(\\w+)"')[1], last_failure_error_code) AS code,
       CAST(regexp_match(event, '"error_code":(\\d+)')[1] AS INT) AS error_status, resumed,
       count(*) AS count, first_value(id ORDER BY since) AS example, min(since) AS first_since, min(erred) AS erred,
@@ -131,7 +131,7 @@ export const openQuery = (scope: CallScope): string => `-- restate-preflight: op
       last_value(CASE WHEN state LIKE 'behind%' THEN left(key, 100) END ORDER BY queued) AS lock,
       min(nullif(blocked_on, 'lock')) AS blocked_on, ${waitingColumn("state = 'running' AND waits")}
     FROM states
-    GROUP BY ${columns(10)}, ${binOf(`${nowMs} - since`, 2)}, ${binOf(`${nowMs} - started + 1`, 4)}, ${eraOf(scope, 'since')}, least(journal_size, 8)
+    GROUP BY ${columns(11)}, ${binOf(`${nowMs} - since`, 2)}, ${binOf(`${nowMs} - started + 1`, 4)}, ${eraOf(scope, 'since')}, least(journal_size, 8)
     LIMIT ${maxRows + 1}`
 
 /** A connection is refused at once. A vague error can also stand for one that timed out, which takes 10 s by default. */
@@ -158,8 +158,8 @@ const successIds = ({ listsSuccesses = false }: CallScope): string =>
 /** The failures of calls that an operator or a caller has ended. */
 export const cancellations = "'[409] Cancelled', '[409] cancelled', '[409] canceled', '[409] killed'"
 
-const carried = `id, partition_key, vqueue_id, service, key, handler, deployment, caller, is_sampled, status, started, running, changed,
-  ended, erred, journal_size, waits, retry_count, last_start_at, last_failure, last_failure_error_code, attempted_on`
+const carried = `id, partition_key, vqueue_id, service, key, handler, deployment, caller, is_sampled, retention, status, started, running,
+  changed, ended, erred, journal_size, waits, retry_count, last_start_at, last_failure, last_failure_error_code, attempted_on`
 
 /** Puts the call that has failed last at the end, among those with a clear error. An attempt that still runs has not failed. */
 const byAttempt = `ORDER BY status <> 'running', coalesce(event, last_failure, '') !~ '${vagueError.source}', attempted NULLS FIRST`
@@ -193,7 +193,7 @@ const errorEventsIn = ({ sample }: CallScope, onlyOpen: boolean): string =>
 const callsIn = (scope: CallScope, onlyOpen: boolean): string => `(
     SELECT c.id, c.partition_key, target_service_name AS service, target_service_key AS key, target_handler_name AS handler,
       pinned_deployment_id AS deployment, invoked_by, coalesce(invoked_by_service_name, invoked_by_subscription_id) AS caller, is_sampled,
-      ${callStatus} AS status,
+      ${callStatus} AS status, ${retentionColumn},
       ${msOf('CASE WHEN scheduled_at IS NULL THEN created_at ELSE coalesce(scheduled_start_at, running_at, modified_at) END')} AS started,
       ${msOf('running_at')} AS running, ${msOf('coalesce(completed_at, modified_at)')} AS changed, ${msOf('completed_at')} AS ended, erred,
       completion_failure AS failure, created_at, scheduled_start_at, journal_size, retry_count, last_start_at, last_failure,

@@ -46,7 +46,9 @@ export const positionsOf = async (
   version: string,
 ): Promise<ReadonlyMap<string, CallPosition>> => {
   if (ids.length === 0) return new Map()
-  const rows = await query<CallRow>(positionsQuery(ids, hasAbility(version, 'scheduler')))
+  const readCalls = (wanted: readonly string[]) =>
+    query<CallRow>(positionsQuery(wanted, hasAbility(version, 'scheduler')))
+  const rows = await readCalls(ids)
   const queues = [...Map.groupBy(rows.filter(waitsForKey), keyOf).values()]
     .sort((a, b) => b.length - a.length)
     .flatMap((own) => own.slice(0, 1))
@@ -54,7 +56,16 @@ export const positionsOf = async (
   const keys =
     queues.length === 0 ? [] : await query<KeyRow>(keysQuery(queues, hasAbility(version, 'queue-counters')))
   const byKey = new Map(keys.map((row) => [keyOf(row), row]))
-  return new Map(rows.map((row) => [row.id, positionIn(row, byKey.get(keyOf(row)))]))
+  const holderIds = keys.flatMap(({ holder }) => holder ?? [])
+  const holders = new Map(rows.map((row) => [row.id, row]))
+  if (holderIds.some((id) => !holders.has(id)))
+    for (const row of await readCalls(holderIds)) holders.set(row.id, row)
+  return new Map(
+    rows.map((row) => {
+      const key = byKey.get(keyOf(row))
+      return [row.id, positionIn(row, key, holders.get(key?.holder ?? ''))]
+    }),
+  )
 }
 
 interface Keyed {
@@ -69,6 +80,7 @@ interface KeyRow extends Keyed {
 
 interface CallRow extends Keyed {
   readonly id: string
+  readonly handler: string
   readonly status:
     Exclude<InvocationStatus, 'pending' | 'ready' | 'running' | 'backing-off'> | 'inboxed' | 'invoked'
   readonly in_flight?: boolean
@@ -80,6 +92,7 @@ interface CallRow extends Keyed {
   /** The latest commands without a result, the newest first, and the last entry of the journal. */
   readonly pending?: readonly string[]
   readonly last_entry?: string
+  readonly last_entry_ms?: number
   readonly last_step?: string
   /** The entries of the latest steps. */
   readonly steps?: readonly string[]
@@ -109,7 +122,7 @@ const waitsForKey = ({ status, key, blocked_on: resource = 'lock' }: CallRow): b
 const named = (kind: CallPosition['kind'], name: string | null | undefined): CallPosition =>
   name ? { kind, name: maskText(name).slice(0, 100).toWellFormed() } : { kind }
 
-const positionIn = (row: CallRow, key: KeyRow | undefined): CallPosition => {
+const positionIn = (row: CallRow, key?: KeyRow, holder?: CallRow): CallPosition => {
   const { status, blocked_on: resource = 'lock' } = row
   if (status === 'paused') return { kind: 'pause' }
   if (status === 'suspended' || row.in_flight === true)
@@ -119,10 +132,20 @@ const positionIn = (row: CallRow, key: KeyRow | undefined): CallPosition => {
       ...named('key', row.key),
       ...(key?.holder !== undefined && { awaitedCall: key.holder }),
       ...(key && { stateBytes: key.bytes }),
+      ...(holder && describeHolder(holder)),
     }
   if (resource === 'lock') return { kind: 'queue' }
   const { blocked_rule: rule } = JSON.parse(row.blocked_on_json ?? '{}') as { blocked_rule?: string | null }
   return { ...named('limit', rule), resource }
+}
+
+/** A call that has just taken a step does not explain its queue. */
+const standstillMs = 5_000
+
+const describeHolder = (row: CallRow): Pick<CallPosition, 'holder'> => {
+  const { handler, status, now_ms: nowMs, last_entry_ms: lastMs = nowMs } = row
+  if ((status !== 'suspended' && row.in_flight !== true) || nowMs - lastMs < standstillMs) return {}
+  return { holder: { handler, ...positionInJournal(row) } }
 }
 
 /** A timer next to another wait is its timeout. Signals below 16 belong to Restate, such as the cancellation. */
@@ -190,7 +213,7 @@ const positionsQuery = (ids: readonly string[], hasScheduler: boolean): string =
         count(*) OVER (PARTITION BY id, regexp_match(entry_lite_json, '${completion.source}')[1]) = 1 AS is_alone
       FROM sys_journal WHERE ${wanted}
     ), journals AS (
-      SELECT id AS owner, last_value(entry ORDER BY index) AS last_entry,
+      SELECT id AS owner, last_value(entry ORDER BY index) AS last_entry, max(appended) AS last_entry_ms,
         regexp_match(last_value(entry ORDER BY index) FILTER (WHERE entry_type = 'Command: Run'), '"name":"([^"\\\\]*)')[1] AS last_step,
         array_slice(array_agg(entry ORDER BY index DESC) FILTER (WHERE entry_type = 'Command: Run'), 1, 10) AS steps,
         array_slice(array_agg(appended ORDER BY index DESC) FILTER (WHERE entry_type = 'Command: Run'), 1, 10) AS step_times,
@@ -198,8 +221,8 @@ const positionsQuery = (ids: readonly string[], hasScheduler: boolean): string =
         array_slice(array_agg(entry ORDER BY index DESC) FILTER (WHERE is_alone AND entry ~ '^."Command":."(Run|Sleep|Call|GetPromise|AttachInvocation)"'), 1, 10) AS pending
       FROM entries GROUP BY 1
     )
-    SELECT c.id, c.status, in_flight, target_service_name AS service, left(target_service_key, 100) AS key,
-      CAST(c.partition_key AS VARCHAR) AS partition_key, last_entry, last_step, steps, step_times, sleep_times, pending, CAST(now() AS BIGINT) / 1000000 AS now_ms
+    SELECT c.id, c.status, in_flight, target_service_name AS service, target_handler_name AS handler, left(target_service_key, 100) AS key,
+      CAST(c.partition_key AS VARCHAR) AS partition_key, last_entry, last_entry_ms, last_step, steps, step_times, sleep_times, pending, CAST(now() AS BIGINT) / 1000000 AS now_ms
       ${hasScheduler ? ', coalesce(suspended_waiting_future_json, last_awaiting_on_future_json) AS future, blocked_on, blocked_on_json' : ''}
     FROM (SELECT * FROM sys_invocation_status WHERE ${wanted} AND status <> 'completed') c
     LEFT JOIN sys_invocation_state s ON s.id = c.id LEFT JOIN journals ON owner = c.id

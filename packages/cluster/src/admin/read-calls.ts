@@ -80,12 +80,16 @@ export const sampleCalls = async (source: CallSource): Promise<CallRead> => {
 export const readGroups = async (read: CallRead): Promise<readonly CallGroup[]> => {
   const { query, deployments, version } = read.source
   const { sampled } = callGroupsIn(read.counts, await read.open(), deployments, read.nowMs)
-  const late = byHandler(sampled, read).flatMap(({ groups, releaseSeconds }) =>
-    lateGroups(groups, releaseSeconds),
-  )
-  const timers = await readTimers(late, query, version)
+  const timers = await readTimers(selectLate(sampled, read), query, version)
   return sampled.map((group) => (timers.has(group) ? { ...group, timerSeconds: timers.get(group) } : group))
 }
+
+/** The groups that seem late before their timers are known. */
+export const findLateGroups = async (read: CallRead): Promise<readonly CallGroup[]> =>
+  selectLate(callGroupsIn(read.counts, await read.open(), read.source.deployments, read.nowMs).sampled, read)
+
+const selectLate = (all: readonly CallGroup[], read: CallRead): readonly CallGroup[] =>
+  byHandler(all, read).flatMap(({ groups, releaseSeconds }) => lateGroups(groups, releaseSeconds))
 
 /** The rows of calls with one of these statuses that are paused or have not moved for a moment. */
 export const idleIn = (

@@ -5,11 +5,13 @@ import { countOf, instantOf, type serviceFacts } from '@restate-preflight/core/h
 import type { AdminApi, InvocationStatus } from '@restate-preflight/core/model'
 import type { CollectOptions } from '../options.ts'
 import { type AdminClient, lacksMemory } from './admin-client.ts'
+import { readChildCalls } from './child-calls.ts'
 import { findDeliveries, lastOf, openCallsIn, successesBy } from './counts.ts'
 import { readDeadlocks } from './deadlocks.ts'
 import { readFailedSteps } from './failed-steps.ts'
 import { withKnownSteps } from './call-lookups.ts'
 import { failingCallsIn } from './failures.ts'
+import { readFutureCalls } from './future-calls.ts'
 import { readStoppedLoops } from './loops.ts'
 import { once } from './once.ts'
 import { type CallScope, windowSeconds } from './outcome-queries.ts'
@@ -19,6 +21,7 @@ import { maxRows, queries } from './queries.ts'
 import { owedMs } from './query-budget.ts'
 import { type CallRead, idleIn, readCalls, readGroups, sampleCalls } from './read-calls.ts'
 import { deploymentsIn, registeredServicesIn, subscriptionsIn } from './registry.ts'
+import { readRegistryViews } from './registry-views.ts'
 import { amountOfCalls, maxScanned, retainedIn, type Sample } from './sample.ts'
 import { readStalled, type SlotRow, withoutSlotIn } from './slots.ts'
 
@@ -166,6 +169,9 @@ export const serviceReads = (
       })
       return withKnownSteps(failing, rows, (sql) => client.query(sql, signal))
     },
+    registryViews: () => readRegistryViews(client, signal),
+    childCalls: async () => readChildCalls(await read(), (await withoutSlot()).length > 0),
+    futureCalls: async () => readFutureCalls(await read()),
     callsWithoutSlot: withoutSlot,
     stalledCalls: async () =>
       (await withoutSlot()).length === 0 ? [] : readStalled(query, hasScheduler, (await read()).sample),

@@ -127,6 +127,8 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
       return {
         ...own,
         ...(names.includes('invocations') && { invocations, adminApi: afterCounts }),
+        // The port of a node leads to that node.
+        ...(given === undefined && { registryViews: () => Promise.resolve([]) }),
         storedCalls: () => readStoredCalls(budgeted, snapshot, signal),
       }
     })

@@ -4,6 +4,7 @@ import type { CallReader } from '@restate-preflight/core/host'
 import type { AdminApi } from '@restate-preflight/core/model'
 import { openAdminClient } from '../admin/admin-client.ts'
 import { callsIdleSince, callsWithoutSteps, describedCalls } from '../admin/call-lookups.ts'
+import { listChildren } from '../admin/child-calls.ts'
 import { readDeadlocks } from '../admin/deadlocks.ts'
 import { originsOf } from '../admin/error-origins.ts'
 import { listingQuery } from '../admin/listing-query.ts'
@@ -40,6 +41,7 @@ export const openCallReader = async (
   }
   return {
     positions,
+    children: (ids) => listChildren(ids, query),
     describe: (ids) => inBatches(ids, describedCalls),
     origins: (ids) => originsOf(ids, query),
     list: async (selection) => {
@@ -52,7 +54,8 @@ export const openCallReader = async (
         selection.withoutSteps === true ? new Set(await inBatches(ids, callsWithoutSteps)) : undefined
       const sinceMs = selection.idleSince === undefined ? Infinity : Date.parse(selection.idleSince)
       const suspended = rows.filter(({ changed }) => changed > sinceMs).map(({ id }) => id)
-      const idle = new Set(await inBatches(suspended, (batch) => callsIdleSince(sinceMs, batch, query)))
+      const times = { sinceMs, countedMs: Date.parse(selection.asOf ?? '') }
+      const idle = new Set(await inBatches(suspended, (batch) => callsIdleSince(times, batch, query)))
       const calls = rows
         .filter(({ id, changed }) => changed <= sinceMs || idle.has(id))
         .filter(({ id }) => (deadlocked?.has(id) ?? true) && (safe?.has(id) ?? true))

@@ -19,6 +19,22 @@ export const changeCalls = (change: CallChange, calls: CallSelection | ListedCal
   return { ...changeEach(change), input: listCalls(calls) }
 }
 
+/**
+ * The command that kills each of these calls and starts it again from its input. A call that cannot be killed, because it has just ended,
+ * is not repeated. Restate only restarts calls whose journals it retains, and no run of a workflow.
+ */
+export const killAndRestart = (calls: CallSelection): Command => ({
+  program: 'xargs',
+  args: ['-rn1', 'sh', '-c', '$0 -y invocations kill $1 && $0 -y invocations restart-as-new $1', 'restate'],
+  input: listCalls(calls),
+})
+
+/** The command that prints the IDs of the open calls that these calls have made or sent. */
+export const listChildCalls = (calls: CallSelection): Command => {
+  const query = 'ids' in calls ? { places: calls.ids.map((call) => ({ call })) } : calls
+  return preflight('calls', ...selectionArguments(query), '--children', '--ids')
+}
+
 /** Where a pause saves the IDs of its calls. */
 const idFile = 'calls.txt'
 

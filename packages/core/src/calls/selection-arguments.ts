@@ -49,8 +49,8 @@ const statusWords = (statuses: readonly InvocationStatus[]): readonly string[] =
   )
 }
 
-const nameOf = ({ service = '*', handler }: CallPlace): string =>
-  handler === undefined ? service : `${service}/${handler}`
+const nameOf = ({ service = '*', handler, call }: CallPlace): string =>
+  call ?? (handler === undefined ? service : `${service}/${handler}`)
 
 /** `--deployment` applies to every name. If the names have different deployments, each gets its own. */
 const placeArguments = (places: readonly CallPlace[]): readonly string[] => {

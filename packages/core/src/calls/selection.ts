@@ -31,7 +31,10 @@ export interface CallQuery {
   readonly failing?: boolean
   /** With `failing`: the codes that their last error may have. Null stands for no code, and for a pause by an operator. */
   readonly codes?: readonly (string | null)[]
-  /** The time of the server when the calls were counted. Calls that were created or began to fail later are left out. */
+  /**
+   * The time of the server when the calls were counted. Calls that were created or began to fail later are left out. Failing calls that
+   * were paused later, and with `idleSince`, calls that were suspended later, keep the status that they had.
+   */
   readonly asOf?: Instant | null | undefined
   /** In a command, and without `asOf`: only calls that are this old when it runs. */
   readonly ageSeconds?: number
@@ -65,6 +68,8 @@ export interface CallPlace {
   readonly handler?: string
   /** The deployment that the calls are pinned to; null for those without a pin. */
   readonly deployment?: string | null
+  /** The ID of a single call. */
+  readonly call?: string
 }
 
 /** Reads single calls from a cluster. Its methods reject with a `PreflightError`. */
@@ -73,6 +78,8 @@ export interface CallReader extends Disposable {
   readonly list: (
     selection: CallQuery,
   ) => Promise<readonly { readonly id: string; readonly ageSeconds: number }[]>
+  /** The IDs of the open calls that these calls have made or sent, directly or through others. */
+  readonly children: (ids: readonly string[]) => Promise<readonly string[]>
   /** Where these calls are, unless they have ended. */
   readonly positions: (ids: readonly string[]) => Promise<ReadonlyMap<string, CallPosition>>
   /** The handlers, keys and last errors of these calls, unless they have ended. */

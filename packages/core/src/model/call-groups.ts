@@ -32,6 +32,8 @@ export interface CallGroup {
   readonly position?: CallPosition | undefined
   /** The service that made the calls. */
   readonly caller?: string | undefined
+  /** Set for open calls without a journal retention whose results Restate will keep anyway, as it does for calls from the ingress. */
+  readonly keepsOnlyResult?: true | undefined
   /** For queued calls, one of the keys that they wait for, or else the limit that holds them back, as Restate's scheduler names it. */
   readonly lock?: string | undefined
   readonly limit?: string | undefined

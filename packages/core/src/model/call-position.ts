@@ -7,7 +7,7 @@ export interface CallPosition {
    * - `key`, `limit`, `queue`: it waits for its key, for a limit, or for an unknown reason.
    * - `retry`, `pause`: it is retried, or paused.
    */
-  readonly kind: 'step' | 'code' | 'timer' | 'signal' | 'call' | 'key' | 'limit' | 'queue' | 'retry' | 'pause'
+  readonly kind: PositionKind
   /** The step, the promise or signal, the called handler, the key, or the rule of the limit. For `code`, the last step, for `timer`, a step that repeats, and for `retry` and `pause`, the failing one. It can contain payload. */
   readonly name?: string | undefined
   /** For `retry` and `pause`, where the error was thrown: a few lines of its stack trace, the innermost first. Only `calls` reads them. */
@@ -22,4 +22,20 @@ export interface CallPosition {
   readonly awaitedCall?: string | undefined
   /** For `key`, the size of its state. */
   readonly stateBytes?: number | undefined
+  /** For `key`, where the call is that holds it. Only set if that call has not moved for some seconds, and does not fail. */
+  readonly holder?: KeyHolder | undefined
 }
+
+/** The call that holds a key. Its other fields are those of a position. */
+export interface KeyHolder {
+  readonly handler: string
+  readonly kind: PositionKind
+  /** It can contain payload. */
+  readonly name?: string | undefined
+  readonly dueSeconds?: number | undefined
+  readonly awaitedCall?: string | undefined
+}
+
+/** What a call does or waits for. `CallPosition` explains each kind. */
+export type PositionKind =
+  'step' | 'code' | 'timer' | 'signal' | 'call' | 'key' | 'limit' | 'queue' | 'retry' | 'pause'

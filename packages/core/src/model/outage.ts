@@ -18,7 +18,7 @@ export interface OutageParts {
 /** There is no single cluster that could accept calls. */
 export interface ClusterOutage extends OutageParts {
   readonly kind: 'cluster'
-  readonly because: 'split' | 'unprovisioned' | 'starting'
+  readonly because: 'split' | 'separate-servers' | 'unprovisioned' | 'starting'
 }
 
 /** Partitions execute no calls, through whichever ingress they arrive. */

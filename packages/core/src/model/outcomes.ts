@@ -1,7 +1,7 @@
 import type { CallGroup } from './call-groups.ts'
 import type { Instant } from './scalar.ts'
 
-/** How calls end, counted by the server. Calls without a retention leave no trace, so a missing handler was not seen, whether or not it works. */
+/** How calls end, counted by the server. Without a retention, calls between services leave no trace, so a missing handler was not seen, whether or not it works. */
 export interface CallOutcomes {
   /** The time of the server, from which all ages are measured; null if it has no calls at all. */
   readonly now: Instant | null

@@ -9,6 +9,14 @@ export interface AdminApi {
   readonly partitionsAnswer?: boolean
 }
 
+/** The deployments that some connections to the URL of the Admin API have seen. */
+export interface RegistryView {
+  /** Their number, and the ID of the newest. */
+  readonly deployments: number
+  readonly newest: string | null
+  readonly connections: number
+}
+
 /** A registered deployment. Its `additional_headers` can contain secrets, so their values are not kept. */
 export interface Deployment {
   readonly id: string
@@ -180,6 +188,8 @@ export interface FailingCalls extends Calls {
   readonly hasFailedAgain?: true
   /** Set if the calls are pinned, and each journal in a sample of them has more than the input and reads of state. */
   readonly haveSteps?: true
+  /** Set if Restate would not keep the journal of one of the calls after its end, so that it cannot be restarted. */
+  readonly lacksJournal?: true
   /** The partition keys of the calls in `newestSeconds`, rounded down to 16 bits. Missing in snapshots of older versions. */
   readonly partitionKeys?: readonly U64[]
   /** The IDs of these calls, if there are at most ten. Missing in snapshots of older versions. */

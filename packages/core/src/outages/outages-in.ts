@@ -25,6 +25,7 @@ export const outagesIn = (
   const executesCalls = stalled.length === 0 && valueOf(snapshot, facts.partitionTable) !== undefined
   return [
     ...withoutCluster(state, executesCalls).map((outage) => withCause(outage, snapshot)),
+    ...findSeparateServers(snapshot),
     ...refusedWrites(snapshot),
     ...stalled,
     ...(state === 'metadata-unavailable' ? [describeUnreadableStore(snapshot)] : []),
@@ -72,6 +73,19 @@ const withoutCluster = (state: ClusterState, executesCalls: boolean): readonly C
       return []
   }
 }
+
+const findSeparateServers = (snapshot: Snapshot): readonly ClusterOutage[] =>
+  (valueOf(snapshot, facts.registryViews) ?? []).length > 1
+    ? [
+        {
+          kind: 'cluster',
+          because: 'separate-servers',
+          problem: 'separate servers answer at the URL of the Admin API',
+          nodes: [],
+          partitions: [],
+        },
+      ]
+    : []
 
 /** A cluster whose node cannot connect to itself neither starts by waiting, nor can it be provisioned. */
 const withCause = (outage: ClusterOutage, snapshot: Snapshot): ClusterOutage => {

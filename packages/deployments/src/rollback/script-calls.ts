@@ -26,7 +26,7 @@ export const callsPart = (rollback: Rollback, { print }: ScriptSetting): string 
     const commands = queries.flatMap((query) =>
       query === undefined || query.places.length === 0
         ? []
-        : `${print(preflight('calls', ...selectionArguments(query)))} "$@" || unread`,
+        : `${print(preflight('calls', ...selectionArguments(query), '-q'))} "$@" || unread`,
     )
     return commands.length === 0 ? [':'] : [...new Set(commands)]
   }

@@ -40,7 +40,7 @@ export interface JudgedCalls extends CallFigures {
 /** The calls of a handler. */
 export interface HandlerTraffic extends JudgedCalls {
   readonly handler: string
-  /** False if Restate keeps no ended calls of this handler, so that only open calls can be counted. */
+  /** False if Restate keeps no ended calls of this handler, so that only open calls can be counted. Without a journal retention, it may keep only those from the ingress. */
   readonly isRetained: boolean
   /** Up to 3 kinds of errors, the most frequent first. */
   readonly errors: readonly FrequentError[]

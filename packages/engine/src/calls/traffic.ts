@@ -76,7 +76,7 @@ export const trafficOf = (snapshot: Snapshot, listed: Listed = {}): TrafficRepor
       ...counted,
       ...measureCalls(own, counted, windowSeconds),
       isEstimate,
-      isRetained: retainsCalls(byName.get(service), handler),
+      isRetained: retainsCalls(byName.get(service), handler, own),
       errors: frequentErrors(own),
       ...(problems.has(handlerKey(counted)) &&
         counted.open > 0 && {

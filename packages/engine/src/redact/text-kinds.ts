@@ -72,6 +72,7 @@ const kinds: Readonly<Record<string, TextKind>> = {
   objectKey: 'opaque',
   step: 'opaque',
   'position.name': 'opaque',
+  'holder.name': 'opaque',
   'position.resource': 'keep',
   format: 'keep',
   notUnpacked: 'keep',

@@ -81,13 +81,16 @@ export const showCalls = async (places: readonly CallPlace[], input: CallsInput)
 }
 
 /**
- * The IDs of all selected calls, the oldest first, and on request their summary. Otherwise, a report of why they could not be read.
+ * The IDs of all selected calls, the oldest first, or those of their `children`, and on request their summary. Otherwise, a report of why they could not be read.
  * @throws PreflightError RP1052 or RP1056 for a name that is not registered, unless open calls still have it.
  */
 export const listCallIds = async (
   selection: CallQuery,
   input: CallsInput,
-  withSummary = false,
+  {
+    withSummary = false,
+    children = false,
+  }: { readonly withSummary?: boolean; readonly children?: boolean } = {},
 ): Promise<{ readonly ids: readonly string[]; readonly summary?: readonly string[] } | CallsReport> => {
   const { source, signal } = input
   const snapshot = await source.collect({
@@ -105,10 +108,11 @@ export const listCallIds = async (
     const lists = await Promise.all(
       (query.movable === true ? movableOf(query, snapshot) : [query]).map(reader.list),
     )
-    const ids = lists
+    const selected = lists
       .flat()
       .sort((a, b) => b.ageSeconds - a.ageSeconds)
       .map(({ id }) => id)
+    const ids = children ? await reader.children(selected) : selected
     if (!withSummary) return { ids }
     return {
       ids,

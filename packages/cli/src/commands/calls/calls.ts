@@ -13,6 +13,9 @@ import { startRun } from '../../running/command-run.ts'
 
 const formats = ['pretty', 'json'] as const
 
+const emptySelection =
+  'No open call matches this selection. If a report has counted some, they have ended or moved on since: check again.'
+
 export default class Calls extends PreflightCommand {
   static override summary = 'Show the calls of each handler, or list the IDs of open calls.'
   static override description = `It shows the calls of the last 15 minutes, the worst handler first. For one handler, it adds the baseline, the errors, and where the open calls are. It changes nothing, and needs only the Admin API.
@@ -27,7 +30,8 @@ Exit codes: 0 the calls were read, 2 unknown service or handler, 3 they could no
   static override args = {
     name: Args.string({
       ignoreStdin: true,
-      description: 'SERVICE or SERVICE/HANDLER (default: all); with --ids, also NAME@DEPLOYMENT',
+      description:
+        'SERVICE or SERVICE/HANDLER (default: all); with --ids, also NAME@DEPLOYMENT or the ID of a call',
     }),
   }
   static override flags = {
@@ -45,6 +49,16 @@ Exit codes: 0 the calls were read, 2 unknown service or handler, 3 they could no
       helpGroup: 'SELECTION',
     }),
     ...selectionFlags,
+    children: Flags.boolean({
+      description:
+        'instead of these calls, the open calls and delayed sends that a kill of them would end too',
+      helpGroup: 'SELECTION',
+    }),
+    quiet: Flags.boolean({
+      char: 'q',
+      description: 'print no message if no call is selected',
+      helpGroup: 'SELECTION',
+    }),
     output: formatFlag(formats),
     verbose: Flags.boolean({
       char: 'v',
@@ -58,7 +72,9 @@ Exit codes: 0 the calls were read, 2 unknown service or handler, 3 they could no
     const { flags, argv } = await this.parse(Calls)
     const selection = selectionIn(argv as string[], flags)
     const lists = flags.ids || flags.summary
-    const misplaced = (lists ? ['from', 'output'] : Object.keys(selectionFlags)).find((name) => name in flags)
+    const misplaced = (
+      lists ? ['from', 'output'] : [...Object.keys(selectionFlags), 'children', 'quiet']
+    ).find((name) => name in flags)
     if (misplaced !== undefined)
       throw new PreflightError(
         'RP1007',
@@ -68,6 +84,8 @@ Exit codes: 0 the calls were read, 2 unknown service or handler, 3 they could no
       )
     if (!lists && selection.places.some((place) => 'deployment' in place))
       throw new PreflightError('RP1007', 'A deployment after a name needs --ids.')
+    if (!lists && selection.places.some((place) => 'call' in place))
+      throw new PreflightError('RP1007', 'The ID of a call needs --ids or --summary.')
     const given = this.settingsFrom(await this.readConfig(flags), flags)
     const settings = flags.from === undefined ? forDeployments(given, ownShell()) : given
     const outputs = parseOutputs(flags.output ?? [], formats)
@@ -81,9 +99,11 @@ Exit codes: 0 the calls were read, 2 unknown service or handler, 3 they could no
     const openReader = readerOpener(settings, adminOptionsOf(settings, gateway), run.signal)
     const input = { tool: this.tool, source, openReader, signal: run.signal }
     const result = await (lists
-      ? listCallIds(selection, input, flags.summary)
+      ? listCallIds(selection, input, { withSummary: flags.summary, children: flags.children })
       : showCalls(selection.places, input))
     run.progress.done()
+    if ('ids' in result && result.ids.length === 0 && !flags.quiet)
+      process.stderr.write(`${emptySelection}\n`)
     if ('ids' in result)
       return writeOutput(
         printable(result.summary ?? result.ids)

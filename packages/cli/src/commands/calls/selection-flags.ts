@@ -73,7 +73,7 @@ export const selectionFlags = {
     helpGroup,
   }),
   'idle-since': Flags.string({
-    description: 'only calls without progress since this time',
+    description: 'only calls without progress since this time; a suspension after --before is no progress',
     helpValue: 'TIME',
     helpGroup,
   }),
@@ -150,6 +150,7 @@ const valuesIn = (flag: string, given: readonly string[] | undefined): readonly 
 }
 
 const placeIn = (text: string): CallPlace => {
+  if (/^inv_[\da-z]{30,}$/i.test(text.trim())) return { call: text.trim() }
   const [, service, handler = '*', pin] = /^\/?([^/@]+)(?:\/([^/@]+))?(?:@(\w+))?$/.exec(text.trim()) ?? []
   if (service === undefined)
     throw invalid(

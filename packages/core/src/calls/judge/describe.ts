@@ -24,11 +24,15 @@ export const describeCalls = (
   const holder = open && findHolder(open, snapshot)
   return [
     holder && describeHolderError(holder),
+    slow === undefined ? open && describeWaitingHolder(open) : undefined,
     slow &&
       `Calls take ${durationText(slow.seconds * 1_000)}, and are late after ${durationText(lateSeconds * 1_000)}`,
     awaited && `Calls wait for calls to ${handlerKey(awaited)}, which ${doing(awaited, snapshot)}`,
     awaited === undefined && (slow === undefined || isNamed)
-      ? open && `Calls ${doing(open, snapshot)}`
+      ? open &&
+        (slow === undefined && open.position?.holder
+          ? 'Later calls wait for that key'
+          : `Calls ${doing(open, snapshot)}`)
       : undefined,
   ]
     .filter((sentence) => sentence !== undefined)
@@ -38,6 +42,13 @@ export const describeCalls = (
 const errorWords = ({ code, reason, step }: Omit<CallError, 'status' | 'kind'>): string =>
   (code === undefined ? '' : `${code}, `) +
   (step === undefined ? reason : `${reason.replace(/[\s.:]+$/, '')}, in the step ${JSON.stringify(step)}`)
+
+const describeWaitingHolder = ({ service, position }: CallGroup): string | undefined => {
+  const { holder, awaitedCall, name } = position ?? {}
+  if (holder === undefined) return undefined
+  const key = name === undefined ? 'a key' : `the key ${JSON.stringify(name)}`
+  return `The call ${awaitedCall} of ${service}/${holder.handler} holds ${key}, and ${positionText(holder, service, 1)}`
+}
 
 /** For calls that wait for a key: the failing calls that most of them wait for. */
 const findHolder = ({ service, state }: CallGroup, snapshot: Snapshot): FailingCalls | undefined =>
@@ -96,8 +107,10 @@ export const durationText = (ms: number): string =>
 const typical = (groups: readonly CallGroup[]): CallGroup | undefined => {
   const alike = mostFrequent(groups, ({ state }) => state)
   const located = alike.filter(({ position }) => position !== undefined)
+  // The holders of only a few keys are looked up.
+  const held = located.filter(({ position }) => position?.holder !== undefined)
   return mostFrequent(
-    located.length > 0 ? located : alike,
+    [held, located].find(({ length }) => length > 0) ?? alike,
     ({ position }) => `${position?.kind} ${position?.name}`,
   ).toSorted((a, b) => b.count - a.count)[0]
 }

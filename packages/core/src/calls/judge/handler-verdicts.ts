@@ -68,10 +68,13 @@ export const handlerVerdicts = (
     const mayMove = awaitsFix || polling.some((one) => one.service === service)
     return (handler: string): HandlerCalls & CallVerdict => {
       const limits = limitsFor(valueOf(snapshot, facts.outageLimits) ?? [], service, handler)
-      // Without a retention, only the calls that fail can be seen.
-      const isSeen = isUnreached || retainsCalls(byName.get(service), handler)
+      // Of calls that leave no trace, only those that fail can be seen, so they show no share.
+      const areAllSeen = isUnreached || retainsCalls(byName.get(service), handler)
       const own = groups.filter(
-        (group) => isSeen && group.handler === handler && !(awaitsFix && group.state === 'behind-failure'),
+        (group) =>
+          group.handler === handler &&
+          (areAllSeen || leavesTrace(group)) &&
+          !(awaitsFix && group.state === 'behind-failure'),
       )
       const declared = byName.get(service)?.handlers.find(({ name }) => name === handler)
       const seen: HandlerCalls = {
@@ -146,13 +149,18 @@ const withLeftovers = (
   return { ...verdict, hanging: [], rule: queued.rule, trouble: undefined, doubt: queued }
 }
 
-/** Whether Restate retains the ended calls of a service, or of one of its handlers. */
-export const retainsCalls = (service: Service | undefined, handler?: string): boolean =>
-  /[1-9]/.test(
-    service?.handlers.find(({ name }) => name === handler)?.journalRetention ??
-      service?.journalRetention ??
-      '',
-  )
+/** Whether Restate keeps these calls after their end, although their handler has no journal retention. */
+const leavesTrace = (group: CallGroup): boolean => !isOpen(group) || group.keepsOnlyResult === true
+
+/** Whether Restate retains all ended calls of a service, or of one of its handlers. With its `groups`, some of its calls are enough. */
+export const retainsCalls = (
+  service: Service | undefined,
+  handler?: string,
+  groups: readonly CallGroup[] = [],
+): boolean => {
+  const own = service?.handlers.find(({ name }) => name === handler)?.journalRetention
+  return /[1-9]/.test(own ?? service?.journalRetention ?? '') || groups.some(leavesTrace)
+}
 
 /** Whether calls have stayed at their address and still fail, although they must have met the new code there. */
 const failsInPlace = (group: CallGroup, { isOwn, releaseSeconds }: Release): boolean =>

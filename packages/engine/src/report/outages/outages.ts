@@ -41,6 +41,7 @@ const wordingOf = (
   const { problem, nodes } = first
   switch (first.because) {
     case 'split':
+    case 'separate-servers':
     case 'unprovisioned':
     case 'starting':
       return {
@@ -79,6 +80,7 @@ const wordingOf = (
 
 const withoutCluster: Readonly<Record<ClusterOutage['because'], string>> = {
   split: 'Callers see different data, depending on the node that they reach.',
+  'separate-servers': 'Callers get HTTP 404 or other state, depending on the server that they reach.',
   unprovisioned: 'Calls get no answer until then.',
   starting: 'Calls wait until all partitions have a leader.',
 }

@@ -164,6 +164,9 @@ export const adminRows = (
           now,
         })),
       ]
+    case 'registry':
+      return [{ deployments: shown.deployments?.length ?? 0, newest: shown.deployments?.at(-1)?.id }]
+    case 'children':
     case 'size':
     case 'timers':
     case 'attempts':
