@@ -181,9 +181,20 @@ describe('a removed handler', () => {
     expect(judge(calledBy(removing(), ...gone)).answer).toBe('yes')
   })
 
-  it('notes that calls without a retention are not seen', () => {
-    expect(judge(removing(add({ times: { 'journal-retention': 0 } }))).notes).toContain(
-      'Restate does not retain the ended calls of Cart/add, so it may have callers that were not seen.',
+  it.each([
+    [0, {}, 'unknown callers-unseen'],
+    [5_000, {}, 'unknown callers-unseen'],
+    [5_000, { usedWithinMs: 5_000 }, 'yes nothing-breaks'],
+    [3_600_000, {}, 'yes nothing-breaks'],
+    [0, { accept: ['removed:Cart/add'] }, 'yes nothing-breaks'],
+  ])('with a retention of %i ms and %j gets %s', (ms, question, expected) => {
+    const { answer, rule } = judge(removing(add({ times: { 'journal-retention': ms } })), question)
+    expect(`${answer} ${rule}`).toBe(expected)
+  })
+
+  it('notes that calls before a short retention are not seen', () => {
+    expect(judge(removing(add({ times: { 'journal-retention': 3_600_000 } }))).notes).toContain(
+      'Restate retains the ended calls of Cart/add for 1 h, so earlier callers were not seen.',
     )
   })
 

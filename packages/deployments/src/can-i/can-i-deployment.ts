@@ -89,6 +89,7 @@ const requestFor = (question: DeploymentQuestion) =>
     ...(question.step === 'register'
       ? [
           facts.outcomes,
+          facts.registryViews,
           facts.settings,
           facts.storedAfter,
           ...neededFacts(checksOfRegistry(question.checks).map(({ check }) => check)),

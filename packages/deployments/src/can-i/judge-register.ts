@@ -22,6 +22,7 @@ import {
   rollback,
 } from './ruling.ts'
 import { lostSettings } from './settings.ts'
+import { findShortRetentions } from './unseen-callers.ts'
 
 /** Whether a deployment can be registered. */
 export const judgeRegister = (snapshot: Snapshot, question: RegisterQuestion): DeploymentAnswer => {
@@ -107,22 +108,19 @@ const unusedIn = ({ services, uses }: RegisterSituation): readonly string[] =>
 
 /** Where a yes rests on few calls, or on none. */
 const useNotes = (situation: RegisterSituation): readonly string[] => {
-  const { services, breaking, usedWithinMs, snapshot } = situation
+  const { breaking, usedWithinMs, snapshot } = situation
   if (valueOf(snapshot, facts.outcomes) === undefined)
     return valueOf(snapshot, facts.adminApi)?.partitionsAnswer === true
       ? ['All partitions answer, but the calls could not be read.']
       : []
   const unused = unusedIn(situation)
   const affected = new Set(breaking.flatMap(({ targets }) => targets))
-  const forgotten = services.flatMap(({ name, before }) =>
-    (before?.handlers ?? []).flatMap(({ name: handler, times }) => {
-      const ms = times['journal-retention'] ?? before?.times['journal-retention'] ?? usedWithinMs
-      if (ms >= usedWithinMs || !affected.has(`${name}/${handler}`)) return []
-      return ms === 0
-        ? `Restate does not retain the ended calls of ${name}/${handler}, so it may have callers that were not seen.`
-        : `Restate retains the ended calls of ${name}/${handler} for ${elapsed(ms)}, so earlier callers were not seen.`
-    }),
-  )
+  const forgotten = [...findShortRetentions(situation)]
+    .filter(([target, ms]) => ms > 0 && affected.has(target))
+    .map(
+      ([target, ms]) =>
+        `Restate retains the ended calls of ${target} for ${elapsed(ms)}, so earlier callers were not seen.`,
+    )
   return [
     ...(unused.length === 0
       ? []

@@ -15,8 +15,9 @@ import { errorsOf, type RegisterSituation } from './register-situation.ts'
 import { killedCalls } from './retries.ts'
 import { type DeploymentRule, type Objection, outage, unreadObjection } from './ruling.ts'
 import { lostSettings } from './settings.ts'
+import { callersUnseen } from './unseen-callers.ts'
 import { callerName, callersText, together } from './uses.ts'
-import { registryLost } from './registry-lost.ts'
+import { registryLost, separateServers } from './registry-lost.ts'
 import { registryFull } from './registry-size.ts'
 
 type Objections = DeploymentRule<RegisterSituation>['objections']
@@ -217,6 +218,7 @@ export const registerRules: readonly DeploymentRule<RegisterSituation>[] = [
   { name: 'endpoint-unreachable', answer: 'no', objections: endpointUnreachable },
   { name: 'restate-refuses', answer: 'no', objections: restateRefuses },
   { name: 'registry-lost', answer: 'no', objections: registryLost },
+  { name: 'separate-servers', answer: 'no', objections: separateServers },
   { name: 'registry-full', answer: 'no', objections: registryFull },
   { name: 'rollback-has-no-effect', answer: 'no', objections: rollbackHasNoEffect },
   { name: 'undoes-several-releases', answer: 'no', objections: undoesSeveralReleases },
@@ -240,6 +242,7 @@ export const registerRules: readonly DeploymentRule<RegisterSituation>[] = [
   { name: 'calls-unread', answer: 'unknown', objections: usersUnread },
   { name: 'schema-not-compared', answer: 'unknown', objections: schemaNotCompared },
   { name: 'handler-may-be-needed', answer: 'unknown', objections: handlerMayBeNeeded },
+  { name: 'callers-unseen', answer: 'unknown', objections: callersUnseen },
   {
     name: 'custom-check-unknown',
     answer: 'unknown',

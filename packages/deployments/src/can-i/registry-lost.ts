@@ -1,7 +1,8 @@
 import { facts, preflight, valueOf, valuesOf } from '@restate-preflight/core'
 import { cachedVersion } from '@restate-preflight/core/helpers'
+import { lifecycleOf } from '@restate-preflight/core/host'
 import type { RegisterSituation } from './register-situation.ts'
-import type { Objection } from './ruling.ts'
+import { type Objection, outage } from './ruling.ts'
 
 /** A dry run only uses the cache of a node. The store is read after the caches, so a registration in between does not count. */
 export const registryLost = ({ snapshot }: RegisterSituation): readonly Objection[] => {
@@ -28,3 +29,14 @@ export const registryLost = ({ snapshot }: RegisterSituation): readonly Objectio
     },
   ]
 }
+
+/** A registration would reach only one of the servers. */
+export const separateServers = ({ snapshot }: RegisterSituation): readonly Objection[] =>
+  lifecycleOf(snapshot)
+    .outages.filter(({ because }) => because === 'separate-servers')
+    .map(({ problem }) => ({
+      reason: problem,
+      details: ['New connections keep seeing different deployments.'],
+      consequence: outage,
+      steps: [{ text: 'For the steps:', command: preflight('check', 'services/one-registry') }],
+    }))

@@ -42,6 +42,14 @@ it.each<[string, ClusterBuilder, string]>([
   ['is compressed, and has room for the compressed manifest', withLargeManifest(8), 'yes nothing-breaks'],
   ['is not compressed, and has no room for the same manifest', withLargeManifest(2), 'no registry-full'],
   ['has lost changes', withVersions(9, 7), 'no registry-lost'],
+  [
+    'differs between connections',
+    withRegistry(1_000).set(facts.registryViews, [
+      { deployments: 1, newest: 'dp_1', connections: 5 },
+      { deployments: 0, newest: null, connections: 5 },
+    ]),
+    'no separate-servers',
+  ],
   ['has just changed', withVersions(9, 10), 'yes nothing-breaks'],
 ])('answers for a registry that %s', (_, cluster, expected) => {
   const { answer, rule } = judgeRegister(cluster.build(), {

@@ -56,7 +56,9 @@ export const serviceSettingNotes = (before: ServiceContract, after: ServiceContr
     .filter((change) => !isLoss(change))
     .map((change) => `T${changeText(before.name, change, 'will').slice(1)}.`),
   ...(after.times['journal-retention'] === 0 && before.times['journal-retention'] !== 0
-    ? [`Without a journal retention, verify and check do not see the ended calls of ${before.name}.`]
+    ? [
+        `Without a journal retention, verify and check do not see the ended calls from other services to ${before.name}.`,
+      ]
     : []),
 ]
 
