@@ -130,6 +130,14 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
     ],
   },
   {
+    reason: 'The advice is followed on a real server in `hidden-outages.e2e.test.ts`, which records no times',
+    findings: ['services/calls-start created-in-future'],
+  },
+  {
+    reason: 'The advice is to change a load balancer or a deployment, which is outside of Restate',
+    findings: ['services/one-registry differs'],
+  },
+  {
     reason: 'None of the tested versions renames a setting that the check compares',
     findings: ['consistency/settings-kept changed'],
   },

@@ -192,7 +192,7 @@ describe('the advice of check', () => {
     const position = { kind: 'key', name: 'all', awaitedCall: 'inv_7' } as const
     const cluster = scene(past, group(31, 'behind-call', [59, 3], { position }))
     expect((await judge(cluster.build(), { select: ['services'] })).findings[0]?.actions.at(-1)).toEqual({
-      text: expect.stringMatching(/free the key.* state can stay half updated/),
+      text: expect.stringMatching(/state may stay half updated, kill the call that holds the key/),
       command: 'restate -y invocations kill inv_7',
       optional: true,
     })

@@ -1,4 +1,4 @@
-import { type CheckContext, clusterSubject, facts } from '@restate-preflight/core'
+import { type CheckContext, clusterSubject, type ErrorRecord, facts } from '@restate-preflight/core'
 import { defaultOutageLimit, type HandlerOutage } from '@restate-preflight/core/helpers'
 import type {
   Calls,
@@ -18,8 +18,8 @@ const failureFacts = {
   outcomes: facts.outcomes,
 } as const
 
-/** The facts of checks whose advice depends on the version of the server. */
-export const repairFacts = { ...failureFacts, api: facts.adminApi } as const
+/** The facts of checks whose advice depends on the version of the server, and can end calls. */
+export const repairFacts = { ...failureFacts, api: facts.adminApi, children: facts.childCalls } as const
 
 /** Their values, without the outcomes. */
 export interface FailureFacts {
@@ -92,9 +92,11 @@ export const handlerOutagesOf = ({
   for (const name of ['failing', 'deployments', 'services', 'invocations'] as const)
     read(name, clusterSubject)
   const outcomes = look('outcomes')
-  if (outcomes.status === 'unavailable' && !['RP6003', 'RP1210'].includes(outcomes.error.code))
-    unknown(outcomes.error)
+  if (outcomes.status === 'unavailable' && !isUnread(outcomes.error)) unknown(outcomes.error)
   return lastingHandlerOutages(lifecycle.outages)
 }
+
+/** Whether a fact is missing because a snapshot is from a version that did not read it. */
+export const isUnread = ({ code }: ErrorRecord): boolean => ['RP6003', 'RP1210'].includes(code)
 
 type FailureContext = Pick<CheckContext<typeof failureFacts>, 'lifecycle' | 'look' | 'read' | 'unknown'>

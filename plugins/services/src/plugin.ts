@@ -5,6 +5,7 @@ import { deploymentsAnswer } from './checks/deployments-answer/deployments-answe
 import { deploymentsRegistered } from './checks/deployments-registered/deployments-registered.ts'
 import { handlersExist } from './checks/handlers-exist/handlers-exist.ts'
 import { noDeadlocks } from './checks/no-deadlocks/no-deadlocks.ts'
+import { oneRegistry } from './checks/one-registry/one-registry.ts'
 import { operatorReady } from './checks/operator-ready/operator-ready.ts'
 import { protocolSupported } from './checks/protocol-supported/protocol-supported.ts'
 import { servicesKept } from './checks/services-kept/services-kept.ts'
@@ -15,6 +16,7 @@ import { subscriptionsUnique } from './checks/subscriptions-unique/subscriptions
 export default definePlugin(
   'services',
   [
+    oneRegistry,
     deploymentsAnswer,
     deploymentsRegistered,
     operatorReady,

@@ -1,14 +1,10 @@
-import { type ActionDraft, type ActionText, counted, type Fact, preflight } from '@restate-preflight/core'
+import { type ActionDraft, type ActionText, counted, type Fact } from '@restate-preflight/core'
 import {
   type CallQuery,
   type CallSelection,
-  changeCalls,
   invokedStatuses,
-  isBefore,
-  isReplayed,
   noteOnChangedSteps,
   noteOnProtocol,
-  releasesOfMinor,
   selectionOf,
   stepsToMoveSafely,
 } from '@restate-preflight/core/helpers'
@@ -25,7 +21,7 @@ import { countOf, serviceNamed } from './calls.ts'
 import type { FailureFacts } from './failures.ts'
 
 /** Calls that a step changes, with the words for them. */
-export interface Chosen {
+interface Chosen {
   readonly selection: CallSelection
   /** `the call`, `the 24 calls`. */
   readonly named: string
@@ -33,14 +29,18 @@ export interface Chosen {
 }
 
 /** Chosen calls with their conditions, also if the selection is an ID. */
-type Queried = Chosen & { readonly query: CallQuery }
+export interface Queried extends Chosen {
+  readonly query: CallQuery
+  /** Missing if their number is not known. */
+  readonly count?: number | undefined
+}
 
 /** The calls of these groups, which `query` must describe. */
 export const chosen = (groups: readonly Calls[], query: CallQuery): Queried => {
   const [count, selection] = [countOf(groups), selectionOf(groups, query)]
   return count === 1
-    ? { selection, query, named: 'the call', them: 'it' }
-    : { selection, query, named: `the ${counted(count, 'call')}`, them: 'them' }
+    ? { selection, query, count, named: 'the call', them: 'it' }
+    : { selection, query, count, named: `the ${counted(count, 'call')}`, them: 'them' }
 }
 
 interface FailingFacts {
@@ -108,45 +108,6 @@ export const haveSteps = (
 /** The version of the server, if it was read. */
 export const versionOf = (api: Fact<AdminApi>): string | undefined =>
   api.status === 'collected' ? api.value.version : undefined
-
-/** For calls whose journals do not fit their code (RT0016); nothing for other errors. */
-export const stepsForMismatch = (
-  groups: readonly FailingCalls[],
-  { deployments }: Pick<FailureFacts, 'deployments'>,
-): readonly ActionText[] =>
-  [...new Set(groups.flatMap(({ code, deployment }) => (code === 'RT0016' ? (deployment ?? []) : [])))].map(
-    (deployment) => {
-      const need =
-        'The code no longer fits the journals. The calls need the code that they began on, or a fix that keeps its steps.'
-      return isReplayed(deployments.find(({ id }) => id === deployment)?.sdk ?? null)
-        ? {
-            text: `${need} Start a copy of it at <URL>, and see which calls fit:`,
-            command: preflight('replay', '<URL>', '--deployment', deployment),
-          }
-        : `${need} Register it at a new address.`
-    },
-  )
-
-/** For a journal mismatch on a server that is known to cause one by itself; nothing otherwise. */
-export const stepsForServerBug = (
-  groups: readonly FailingCalls[],
-  api: Fact<AdminApi>,
-): readonly ActionText[] => {
-  if (api.status === 'unavailable' || !groups.some(({ code }) => code === 'RT0016')) return []
-  const running = api.value.version
-  return releasesOfMinor(running).flatMap(({ version, fixesMismatchOf: calls }) =>
-    calls !== undefined && isBefore(running, version)
-      ? `If the code has not changed, the server may be the cause: Restate ${running} breaks the journals of ${calls}. Upgrade to ${version}, which fixes this for new calls.`
-      : [],
-  )
-}
-
-/** The last resort. `condition` is the beginning of its sentence. */
-export const stepToKill = (condition: string, { selection, named, them }: Chosen): ActionDraft => ({
-  text: `${condition}, kill ${named}. This does not undo what ${them === 'it' ? 'it has' : 'they have'} done:`,
-  command: changeCalls('kill', selection),
-  optional: true,
-})
 
 /** The same steps as alternatives, which `-v` shows. */
 export const asOptional = (steps: readonly ActionText[]): readonly ActionDraft[] =>

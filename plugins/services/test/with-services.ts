@@ -10,6 +10,7 @@ import type {
   Ages,
   CallGroup,
   FailingCalls,
+  FutureCalls,
   HandlerOutcomes,
   InvocationCounts,
 } from '@restate-preflight/core/model'
@@ -20,6 +21,7 @@ import {
   handler,
   handlerOutcomes,
   invocations,
+  openCalls,
   outcomes,
   service,
 } from '@restate-preflight/testkit'
@@ -120,3 +122,16 @@ export const withStoppedLoop = (): ClusterBuilder =>
       ],
     }),
   )
+
+/** Two calls hold their keys, and wait for an hour that a wrong clock has put into their creation time. */
+export const withFutureCalls = (fields: Partial<FutureCalls> = {}): ClusterBuilder =>
+  withCart().set(facts.futureCalls, [
+    {
+      ...openCalls({ count: 2 }),
+      dueAt: '2026-01-01T01:00:20.000Z',
+      dueInSeconds: 3_600,
+      haveStarted: true,
+      queued: 10,
+      ...fields,
+    },
+  ])

@@ -3,7 +3,7 @@ import type { InvocationCounts } from '@restate-preflight/core/model'
 import { handlerOutcomes, invocations, openCalls, outcomes, unmovedCalls } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
 import { beginning, fillSlots, withRelease } from '../../../test/locked-keys.ts'
-import { changing, now, succeededAgo, withCart } from '../../../test/with-services.ts'
+import { changing, now, succeededAgo, withCart, withFutureCalls } from '../../../test/with-services.ts'
 import { callsStart } from './calls-start.ts'
 
 const hanging = openCalls({ status: 'running', count: 5, deployment: null })
@@ -20,6 +20,10 @@ const stalled = {
   asOf: now,
   idleSince: idle.since,
 } as const
+
+const holders =
+  'restate-preflight calls Cart/add --deployment dp_1 --status backing-off,ready --after 2026-01-01T00:00:50.000Z --ids'
+const restart = "xargs -rn1 sh -c '$0 -y invocations kill $1 && $0 -y invocations restart-as-new $1' restate"
 
 checkTester(callsStart, {
   passes: [
@@ -38,6 +42,33 @@ checkTester(callsStart, {
     },
   ],
   finds: [
+    ...(
+      [
+        ['that hold keys', {}, 12, `${holders} | ${restart}`],
+        [
+          'that cannot be restarted',
+          { lacksJournal: true },
+          12,
+          `${holders} | xargs -rn1 -P4 restate -y invocations kill`,
+        ],
+        ['that have not started', { haveStarted: false, queued: 0 }, 2, undefined],
+        ['of a shared handler', { handler: 'view' }, 2, undefined],
+      ] as const
+    ).map(([name, fields, magnitude, command]) => ({
+      name: `calls from the future ${name}`,
+      snapshot: withFutureCalls(fields),
+      findings: [
+        {
+          message: 'created-in-future' as const,
+          severity: 'high' as const,
+          magnitude,
+          commands: [
+            'restate-preflight check health/clocks-agree',
+            ...(command === undefined ? [] : [command]),
+          ],
+        },
+      ],
+    })),
     {
       name: 'calls of a release that hang in all slots',
       snapshot: fillSlots(withRelease),

@@ -11,8 +11,10 @@ import {
   servicesOf,
   standstillsOf,
 } from '../../calls.ts'
+import { stepsToKill } from '../../endings.ts'
 import { findWayBack, rollbackFacts } from '../../rollback.ts'
-import { asOptional, type Chosen, chosen, stepToKill } from '../../steps.ts'
+import { asOptional, chosen, type Queried } from '../../steps.ts'
+import { futureFacts, futureMessages, reportFutureCalls } from './future-calls.ts'
 
 const inspect = {
   text: 'Find out why the calls hang:',
@@ -30,16 +32,16 @@ const texts = {
 
 export const callsStart = defineCheck({
   id: 'services/calls-start',
-  should: 'calls that hang do not use up the slots of the invoker',
+  should: 'neither calls that hang in the slots of the invoker nor a wrong clock keep calls from starting',
   tags: ['services'],
   settleMs: 0,
   facts: {
     withoutSlot: facts.callsWithoutSlot,
     stalled: facts.stalledCalls,
-    invocations: facts.invocations,
+    ...futureFacts,
     ...rollbackFacts,
   },
-  absence: { spared: ['stalled', 'deployments', 'api'] },
+  absence: { spared: ['stalled', 'future', 'children', 'deployments', 'api'] },
   options: {
     maxSeconds: secondsOption(
       'how long a call may wait for a slot that a call without progress holds, in seconds',
@@ -55,10 +57,12 @@ export const callsStart = defineCheck({
       ...texts,
       summary: 'Some calls do not start, because calls of {holders} hang in their slots',
     },
+    ...futureMessages,
   },
   run(context) {
     const { lifecycle, look, options, report } = context
     const { withoutSlot, invocations, services } = context.facts
+    reportFutureCalls(context)
     const causes = standstillsOf(lifecycle, servicesOf(withoutSlot))
     // An outage does not wait for this limit.
     const maxSeconds = Math.min(options.maxSeconds, ...causes.map(({ seconds }) => seconds))
@@ -85,7 +89,7 @@ export const callsStart = defineCheck({
               command: changeCalls('pause', calls.selection),
             },
             noteOnPause,
-            stepToKill('If no fix is possible', calls),
+            ...stepsToKill('If no fix is possible', calls, context),
           ]
     // A service that only waits for the slots is not to blame, even if it has just been released.
     const outages = standstillsOf(lifecycle, servicesOf(hanging))
@@ -126,7 +130,7 @@ const hangingIn = (
   running: readonly OpenCalls[],
   { maxSeconds, waitSeconds }: { readonly maxSeconds: number; readonly waitSeconds: number },
   asOf: string | undefined,
-): { readonly groups: readonly Calls[]; readonly calls: Chosen | null } => {
+): { readonly groups: readonly Calls[]; readonly calls: Queried | null } => {
   if (stalled.length === 0)
     return { groups: running.filter(({ maxIdleSeconds }) => maxIdleSeconds >= maxSeconds), calls: null }
   const idleFor = (seconds: number) => stalled.filter(({ idleSeconds }) => idleSeconds >= seconds)

@@ -1,6 +1,6 @@
 import { type ActionText, type CheckContext, defineCheck } from '@restate-preflight/core'
 import { defaultOutageLimit, elapsed, type HandlerOutage } from '@restate-preflight/core/helpers'
-import type { CallPosition, FailingCalls } from '@restate-preflight/core/model'
+import type { FailingCalls } from '@restate-preflight/core/model'
 import {
   callsThat,
   countOf,
@@ -22,9 +22,15 @@ import {
   waitingCount,
 } from '../../failures.ts'
 import { findWayBack } from '../../rollback.ts'
-import { asOptional, noteOnPins, stepsForMismatch, stepsForServerBug } from '../../steps.ts'
+import { asOptional, noteOnPins } from '../../steps.ts'
 import { earlierPins, stepsForOldHangs } from './earlier-calls.ts'
 import { findFailingHolders, stepsForHolders } from './key-holders.ts'
+import {
+  stepsForLargeState,
+  stepsForLostJournals,
+  stepsForMismatch,
+  stepsForServerBug,
+} from './known-errors.ts'
 import { messages } from './messages.ts'
 import { remedyAt, stepForFirstPolls, stepsToEndHangs } from './remedies.ts'
 import { pausedCalls, retriedCalls, stepToResume, waitingCalls } from './single-calls.ts'
@@ -52,7 +58,7 @@ export const callsSucceed = defineCheck({
   tags: ['services'],
   settleMs: 0,
   facts: repairFacts,
-  absence: { spared: ['outcomes', 'api'] },
+  absence: { spared: ['outcomes', 'api', 'children'] },
   options,
   clues: ['weak-nodes'],
   messages,
@@ -77,7 +83,8 @@ const maxOfEach = 33
 /** One finding for the handlers of a service that fail in the same way. */
 const reportOutages = (shows: readonly HandlerOutage[], context: Context): void => {
   const { facts, look, report } = context
-  const [first] = shows
+  // Calls that wait for a key lead to its holder, which explains the other handlers too.
+  const first = shows.find(({ position }) => position?.holder !== undefined) ?? shows[0]
   if (first === undefined) return
   const { service } = first
   const message = messageFor(first)
@@ -95,11 +102,12 @@ const reportOutages = (shows: readonly HandlerOutage[], context: Context): void 
   const wayBack = findWayBack({ outages: shows, culprits: holders, failing: facts.failing }, context)
   const isReleased = wayBack.steps.length > 0
   const [usual, moves] = [
-    withRemedy(messages[message].fix, first.position, holders),
+    withRemedy(messages[message].fix, remedyAt(first.position, first.isSlow), holders),
     stepsForOldHangs(shows, facts, look('api')),
   ]
   const steps = [
     ...stepsForServerBug([...failing, ...holders], look('api')),
+    ...stepsForLargeState([...failing, ...holders]),
     ...moves,
     ...(moves.length > 0
       ? asOptional(usual)
@@ -109,7 +117,8 @@ const reportOutages = (shows: readonly HandlerOutage[], context: Context): void 
     ...stepForFirstPolls(failing, look('outcomes')),
     ...stepsForMismatch([...failing, ...holders], facts),
     ...(isReleased ? [...wayBack.steps, ...asOptional(resume)] : [...noteOnPins(failing), ...resume]),
-    ...stepsToEndHangs(shows, facts),
+    ...stepsForLostJournals([...failing, ...holders], facts, context),
+    ...stepsToEndHangs(shows, facts, context),
   ]
   report(
     message,
@@ -138,10 +147,10 @@ const reportOutages = (shows: readonly HandlerOutage[], context: Context): void 
 /** A remedy takes the place of the first step, which would only find out where the calls are. */
 const withRemedy = (
   steps: readonly ActionText[],
-  position: CallPosition | undefined,
+  atPosition: readonly ActionText[],
   holders: readonly FailingCalls[],
 ): readonly ActionText[] => {
-  const remedy = holders.length > 0 ? stepsForHolders(holders) : remedyAt(position)
+  const remedy = holders.length > 0 ? stepsForHolders(holders) : atPosition
   return remedy.length === 0 ? steps : [...remedy, ...asOptional(steps.slice(0, 1)), ...steps.slice(1)]
 }
 
@@ -183,10 +192,10 @@ const reportDoubts = (context: Context): void => {
         fix: [
           ...withRemedy(
             messages[first.because].fix,
-            first.because === 'left-hanging' ? undefined : first.position,
+            first.because === 'left-hanging' ? [] : remedyAt(first.position),
             findFailingHolders(first, context),
           ),
-          ...stepsToEndHangs(all, facts),
+          ...stepsToEndHangs(all, facts, context),
         ],
       },
     )
@@ -232,9 +241,9 @@ const reportSingleCalls = (outages: readonly HandlerOutage[], context: Context):
     const culprits = message === 'next-attempt' ? [] : all.filter(({ reason }) => reason !== null)
     const dated = causes.filter(({ release }) => release === null || culprits.length > 0)
     const { beginning, steps: stepsBack } = findWayBack({ outages: dated, culprits, failing }, context)
-    const advice = { api, stepsBack, maxSeconds: options.maxSeconds }
+    const advice = { context, api, stepsBack, maxSeconds: options.maxSeconds }
     const { count, isUpperBound, fix: steps } = callsFor[message](all, facts, advice)
-    const fix = [...stepsForServerBug(all, api), ...steps]
+    const fix = [...stepsForServerBug(all, api), ...stepsForLargeState(all), ...steps]
     const [one, many] = verbs[message]
     report(
       message,

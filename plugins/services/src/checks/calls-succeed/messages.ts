@@ -1,5 +1,5 @@
 import { preflight } from '@restate-preflight/core'
-import { restate } from '@restate-preflight/core/helpers'
+import { describeEnding, restate } from '@restate-preflight/core/helpers'
 
 /** `restate invocations describe` shows no error for calls that are retried or paused, and quick calls have no example. */
 const describe = preflight('calls', '{target}')
@@ -96,7 +96,7 @@ export const messages = {
     impact: 'It has not run for {age}, and does not start again by itself.',
     fix: [
       {
-        text: 'Fix the cause of the error. Then start the loop again, for example with a new run of its last call. This repeats every step of that call, also a payment:',
+        text: `Fix the cause of the error. Then start the loop again, for example with a new run of its last call. This repeats every step of that call, also a payment. It ${describeEnding('restart-as-new')}:`,
         command: restate('invocations', 'restart-as-new', '--yes', '{example}'),
       },
       ifIntended,

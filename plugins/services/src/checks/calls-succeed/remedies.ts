@@ -1,12 +1,19 @@
 import type { ActionText, Fact } from '@restate-preflight/core'
-import { type CallQuery, changeCalls, type HandlerOutage, restate } from '@restate-preflight/core/helpers'
-import type { CallOutcomes, CallPosition, FailingCalls } from '@restate-preflight/core/model'
+import {
+  type CallQuery,
+  changeCalls,
+  describeEnding,
+  type HandlerOutage,
+  restate,
+} from '@restate-preflight/core/helpers'
+import type { CallOutcomes, CallPosition, FailingCalls, KeyHolder } from '@restate-preflight/core/model'
 import { handlerKey, handlerOf } from '../../calls.ts'
+import { type EndingContext, stepsToKill } from '../../endings.ts'
 import type { FailureFacts } from '../../failures.ts'
-import { asOptional } from '../../steps.ts'
+import { asOptional, type Queried } from '../../steps.ts'
 
 /** What helps calls that are late at this position; nothing if the position does not show it. */
-export const remedyAt = (position: CallPosition | undefined): readonly ActionText[] => {
+export const remedyAt = (position: CallPosition | undefined, isSlow = false): readonly ActionText[] => {
   if (position === undefined) return []
   const { kind, name, resource = '', awaitedCall, dueSeconds = 0 } = position
   const inspecting = (text: string): ActionText =>
@@ -39,6 +46,7 @@ export const remedyAt = (position: CallPosition | undefined): readonly ActionTex
     case 'call':
       return [inspecting('Find out why the call that they wait for does not end')]
     case 'key':
+      if (position.holder !== undefined && !isSlow) return remedyForHolder(position.holder, awaitedCall)
       return [
         inspecting(
           'If the queue moves, use more keys or less state. If not, inspect the call that holds the key',
@@ -52,6 +60,17 @@ export const remedyAt = (position: CallPosition | undefined): readonly ActionTex
       return []
   }
 }
+
+/** The queue goes on when the call that holds its key does. */
+const remedyForHolder = (holder: KeyHolder, id = ''): readonly ActionText[] =>
+  holder.kind === 'signal'
+    ? [
+        {
+          text: 'To free the key, complete what that call waits for. A handler of the same object can only do that if it is shared, because an exclusive one waits for the key too. To inspect the call:',
+          command: restate('invocations', 'describe', id),
+        },
+      ]
+    : remedyAt(holder)
 
 /** The clocks of nodes can differ by some seconds. */
 const overdueSeconds = 60
@@ -70,44 +89,62 @@ type Hanging = Pick<
 export const stepsToEndHangs = (
   handlers: readonly Hanging[],
   { invocations, services }: FailureFacts,
+  context: EndingContext,
 ): readonly ActionText[] => {
-  const hangsOf = ({ service, handler, hangingSince: idleSince }: Hanging): CallQuery | undefined =>
-    idleSince === undefined
-      ? undefined
-      : {
-          places: [{ service, handler }],
-          statuses: ['running', 'suspended'],
-          idleSince,
-          asOf: invocations.now,
-        }
-  const cancels = handlers.flatMap((one) => {
-    const [calls, count] = [hangsOf(one), one.hangingCalls]
-    if (calls === undefined) return []
-    const named =
-      count === 1
-        ? 'the call that hangs'
-        : count === undefined
-          ? 'the calls that hang'
-          : `the ${count} calls that hang`
-    return {
-      text: `If ${named} can never end, cancel ${count === 1 ? 'it' : 'them'}. Callers get an error, and steps are not undone:`,
-      command: changeCalls('cancel', calls),
-    }
+  const cancels: ActionText[] = []
+  const kills: ActionText[] = []
+  const cancel = (purpose: string, { selection }: Queried): ActionText => ({
+    text: `${purpose}. Callers get an error, and steps are not undone. This ${describeEnding('cancel')}:`,
+    command: changeCalls('cancel', selection),
   })
   // A cancellation only reaches a call that waits for Restate, so it may leave a key locked.
-  const kills = handlers.flatMap((one) => {
-    const { position, isSlow } = one
-    const holder = position?.kind === 'key' && isSlow !== true ? position.awaitedCall : undefined
-    const all = handlerOf(services, one)?.kind === 'exclusive' ? hangsOf(one) : undefined
-    const calls = all ?? (holder === undefined ? undefined : { ids: [holder] })
-    if (calls === undefined) return []
-    const isOne = all === undefined || one.hangingCalls === 1
-    return {
-      text: `As a last resort, ${isOne ? 'free the key: kill the call that holds it' : 'free the keys: kill the calls that hang'}. Callers get an error, no cleanup runs, and the state can stay half updated:`,
-      command: changeCalls('kill', calls),
-    }
+  const kill = (calls: Queried): readonly ActionText[] =>
+    stepsToKill(`If a key stays locked, and its state may stay half updated`, calls, context)
+  const hanging = handlers.flatMap((one) => {
+    const calls = chooseHangs(one, invocations.now)
+    return calls === undefined ? [] : { one, calls }
   })
+  for (const { one, calls } of hanging) {
+    cancels.push(cancel(`If ${calls.named} can never end, cancel ${calls.them}`, calls))
+    if (handlerOf(services, one)?.kind === 'exclusive') kills.push(...kill(calls))
+  }
+  const holders = new Map(handlers.flatMap(chooseHolder).map((calls) => [calls.id, calls]))
+  for (const calls of kills.length > 0 ? [] : holders.values()) {
+    if (calls.isWaiting) cancels.push(cancel(`If that is not possible, cancel ${calls.named}`, calls))
+    kills.push(...kill(calls))
+  }
   return asOptional([...cancels, ...kills])
+}
+
+const chooseHangs = (
+  { service, handler, hangingSince: idleSince, hangingCalls: count }: Hanging,
+  asOf: string | undefined,
+): Queried | undefined => {
+  if (idleSince === undefined) return undefined
+  const query: CallQuery = {
+    places: [{ service, handler }],
+    statuses: ['running', 'suspended'],
+    idleSince,
+    asOf,
+  }
+  if (count === 1) return { selection: query, query, count, named: 'the call that hangs', them: 'it' }
+  const named = `the ${count === undefined ? '' : `${count} `}calls that hang`
+  return { selection: query, query, count, named, them: 'them' }
+}
+
+/** The call that holds the key of a queue that does not move. */
+const chooseHolder = ({
+  service,
+  position,
+  isSlow,
+}: Hanging): readonly (Queried & { readonly id: string; readonly isWaiting: boolean })[] => {
+  const { kind, awaitedCall: id, holder } = position ?? {}
+  if (kind !== 'key' || isSlow === true || id === undefined) return []
+  const query = { places: [{ service, ...(holder && { handler: holder.handler }) }] }
+  const isWaiting = holder !== undefined && holder.kind !== 'code'
+  return [
+    { id, isWaiting, selection: { ids: [id] }, query, named: 'the call that holds the key', them: 'it' },
+  ]
 }
 
 /** Until a call has succeeded, nothing shows whether a handler throws its errors on purpose. */

@@ -2,17 +2,17 @@ import type { ActionText, Fact } from '@restate-preflight/core'
 import { type CallQuery, changeCalls, instantOf } from '@restate-preflight/core/helpers'
 import type { AdminApi, FailingCalls } from '@restate-preflight/core/model'
 import { countOf } from '../../calls.ts'
+import { type EndingContext, stepsToKill, stepToEndGently } from '../../endings.ts'
 import { type FailureFacts, isOnEarlierDeployment } from '../../failures.ts'
 import {
   asOptional,
-  type Chosen,
   chosenFailing,
   failingQuery,
   noteOnPins,
-  stepsForMismatch,
+  type Queried,
   stepsToLatest,
-  stepToKill,
 } from '../../steps.ts'
+import { stepsForLostJournals, stepsForMismatch } from './known-errors.ts'
 import { inspect } from './messages.ts'
 
 /** What a finding about calls that fail while their handler works counts, and what it advises. */
@@ -25,6 +25,7 @@ export interface SingleCalls {
 
 /** What the advice depends on, besides the calls. */
 interface Circumstances {
+  readonly context: EndingContext
   readonly api: Fact<AdminApi>
   /** The rollback, if the calls cause an outage that began with a release. */
   readonly stepsBack: readonly ActionText[]
@@ -35,7 +36,7 @@ interface Circumstances {
 export const pausedCalls = (
   all: readonly FailingCalls[],
   facts: FailureFacts,
-  { api, stepsBack }: Circumstances,
+  { context, api, stepsBack }: Circumstances,
 ): SingleCalls => {
   const earlier = all.filter((calls) => isOnEarlierDeployment(calls, facts))
   const current = all.filter((calls) => !earlier.includes(calls))
@@ -58,7 +59,8 @@ export const pausedCalls = (
         : [...noteOnPins(current), ...stepToResume('Then resume', current, facts)]),
       ...(earlier.length === 0 ? [] : stepsToLatest(earlier, chosenFailing(earlier, facts), facts, api)),
       ...asOptional(stepToResume('If you have fixed the earlier deployment instead, resume', earlier, facts)),
-      stepToKill(hopeless, chosenFailing(all, facts)),
+      ...stepsForLostJournals(all, facts, context),
+      ...stepsToEnd(hopeless, all, chosenFailing(all, facts), context),
     ],
   }
 }
@@ -67,7 +69,7 @@ export const pausedCalls = (
 export const retriedCalls = (
   all: readonly FailingCalls[],
   facts: FailureFacts,
-  { api, stepsBack, maxSeconds }: Circumstances,
+  { context, api, stepsBack, maxSeconds }: Circumstances,
 ): SingleCalls => {
   const earlier = all.filter((calls) => isOnEarlierDeployment(calls, facts))
   const current = all.filter((calls) => !earlier.includes(calls))
@@ -85,10 +87,11 @@ export const retriedCalls = (
       { ...inspect, optional: earlier.length > 0 },
       ...stepsForMismatch(all, facts),
       ...(stepsBack.length > 0 ? stepsBack : noteOnPins(current)),
-      ...(current.length === 0 ? [] : [stepToKill(hopeless, lasting)]),
+      ...stepsForLostJournals(all, facts, context),
+      ...(current.length === 0 ? [] : stepsToEnd(hopeless, current, lasting, context)),
       ...(earlier.length === 0
         ? []
-        : [...stepsToLatest(earlier, left, facts, api), stepToKill('Otherwise', left)]),
+        : [...stepsToLatest(earlier, left, facts, api), ...stepsToEnd('Otherwise', earlier, left, context)]),
     ],
   }
 }
@@ -114,12 +117,21 @@ export const stepToResume = (
 
 const hopeless = 'If no fix is possible'
 
+const stepsToEnd = (
+  condition: string,
+  groups: readonly FailingCalls[],
+  calls: Queried,
+  context: EndingContext,
+): readonly ActionText[] => stepsToKill(condition, calls, context, [stepToEndGently(groups, calls)])
+
 /** Ages are rounded to a tenth of a second. */
-const failingFor = (seconds: number, selection: CallQuery): Chosen => ({
-  selection:
-    selection.asOf == null
-      ? selection
-      : { ...selection, asOf: instantOf(Date.parse(selection.asOf) - seconds * 1_000 + 50) },
-  named: `the calls that have failed for ${seconds} s or more`,
-  them: 'them',
-})
+const failingFor = (seconds: number, all: CallQuery): Queried => {
+  const query =
+    all.asOf == null ? all : { ...all, asOf: instantOf(Date.parse(all.asOf) - seconds * 1_000 + 50) }
+  return {
+    selection: query,
+    query,
+    named: `the calls that have failed for ${seconds} s or more`,
+    them: 'them',
+  }
+}

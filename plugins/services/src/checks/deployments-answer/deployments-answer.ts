@@ -23,7 +23,8 @@ import {
   waitingCount,
 } from '../../failures.ts'
 import { findWayBack } from '../../rollback.ts'
-import { asOptional, chosenFailing, noteOnPins, stepsToLatest, stepToKill } from '../../steps.ts'
+import { asOptional, chosenFailing, noteOnPins, stepsToLatest } from '../../steps.ts'
+import { stepsToKill } from '../../endings.ts'
 
 const texts = {
   details: 'Error: {error}. {beginning}Deployment: {deployment}.',
@@ -87,7 +88,7 @@ export const deploymentsAnswer = defineCheck({
   severity: 'high',
   settleMs: 0,
   facts: repairFacts,
-  absence: { spared: ['outcomes', 'api'] },
+  absence: { spared: ['children', 'outcomes', 'api'] },
   options: {
     maxSeconds: secondsOption(
       'how long Restate may fail to reach a deployment that other calls reach, in seconds',
@@ -136,7 +137,10 @@ export const deploymentsAnswer = defineCheck({
         ...asOptional(steps),
         ...(earlier.length === 0
           ? noteOnPins(all)
-          : [...stepsToLatest(earlier, left, facts, api), stepToKill('If neither is possible', left)]),
+          : [
+              ...stepsToLatest(earlier, left, facts, api),
+              ...stepsToKill('If neither is possible', left, context),
+            ]),
       ]
       report(
         message,

@@ -12,7 +12,8 @@ import {
   servicesOf,
   standstillsOf,
 } from '../../calls.ts'
-import { chosen, haveSteps, stepToKill } from '../../steps.ts'
+import { endingFacts, stepsToKill } from '../../endings.ts'
+import { chosen, haveSteps } from '../../steps.ts'
 
 const details =
   '{beginning}Deployment: {deployment}. Restate fails these calls with RT0011 when they continue.'
@@ -31,7 +32,8 @@ export const deploymentsRegistered = defineCheck({
   id: 'services/deployments-registered',
   should: 'every call is pinned to a deployment that is still registered',
   tags: ['services'],
-  facts: { invocations: facts.invocations, deployments: facts.deployments, services: facts.services },
+  facts: { ...endingFacts, deployments: facts.deployments, services: facts.services },
+  absence: { spared: ['children'] },
   messages: {
     removed: {
       summary: 'A deployment of {services} was removed, but {calls} it',
@@ -47,8 +49,9 @@ export const deploymentsRegistered = defineCheck({
       fix: [listThem, register],
     },
   },
-  run({ facts, lifecycle, report }) {
-    const { invocations, deployments, services } = facts
+  run(context) {
+    const { lifecycle, report } = context
+    const { invocations, deployments, services } = context.facts
     const registered = new Set(deployments.map(({ id }) => id))
     const stranded = invocations.open.filter(
       ({ deployment }) => deployment !== null && !registered.has(deployment),
@@ -85,7 +88,7 @@ export const deploymentsRegistered = defineCheck({
         {
           key: deployment,
           magnitude: count,
-          fix: [listThem, ...toKeep, stepToKill('Otherwise', chosen(all, { places }))],
+          fix: [listThem, ...toKeep, ...stepsToKill('Otherwise', chosen(all, { places }), context)],
           ...explaining(causes),
           ...(isGone(first.service) && { severity: 'high' }),
         },

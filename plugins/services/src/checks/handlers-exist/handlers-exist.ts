@@ -1,4 +1,4 @@
-import { defineCheck, facts } from '@restate-preflight/core'
+import { defineCheck } from '@restate-preflight/core'
 import { changeCalls, elapsed, restate } from '@restate-preflight/core/helpers'
 import {
   callsThat,
@@ -10,8 +10,9 @@ import {
   oldestOf,
   serviceNamed,
 } from '../../calls.ts'
+import { endingFacts, stepsToKill } from '../../endings.ts'
 import { findWayBack, rollbackFacts } from '../../rollback.ts'
-import { asOptional, chosen, stepToKill } from '../../steps.ts'
+import { asOptional, chosen } from '../../steps.ts'
 
 const listThem = {
   text: 'List the calls:',
@@ -24,8 +25,8 @@ export const handlersExist = defineCheck({
   id: 'services/handlers-exist',
   should: 'every waiting call has a handler in the latest deployment of its service',
   tags: ['services'],
-  facts: { invocations: facts.invocations, ...rollbackFacts },
-  absence: { spared: ['deployments', 'api'] },
+  facts: { ...endingFacts, ...rollbackFacts },
+  absence: { spared: ['children', 'deployments', 'api'] },
   messages: {
     missing: {
       summary: '{service}/{handler} no longer exists, but {calls} it',
@@ -81,7 +82,11 @@ export const handlersExist = defineCheck({
             command: changeCalls('resume', { ...counted, statuses: failed }),
           },
           ...asOptional(steps),
-          stepToKill('Otherwise', chosen(all, { ...counted, statuses: [...failed, 'pending', 'scheduled'] })),
+          ...stepsToKill(
+            'Otherwise',
+            chosen(all, { ...counted, statuses: [...failed, 'pending', 'scheduled'] }),
+            context,
+          ),
         ]
         report(
           'missing',

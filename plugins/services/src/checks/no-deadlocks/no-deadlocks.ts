@@ -1,5 +1,5 @@
 import { agree, counted, defineCheck, facts } from '@restate-preflight/core'
-import { changeCalls, selectionOf } from '@restate-preflight/core/helpers'
+import { changeCalls, describeEnding, selectionOf } from '@restate-preflight/core/helpers'
 import {
   callsThat,
   explaining,
@@ -45,7 +45,7 @@ export const noDeadlocks = defineCheck({
     for (const { key, all, first, count } of findingsBy(lasting, handlerKey)) {
       const waiting = all.reduce((sum, { queued }) => sum + queued, count)
       const cancel = {
-        text: `Cancel ${agree(count, 'the call that locks its key', `the ${count} calls that lock their keys`)}. Then run this check again, because the next call of a key can do the same:`,
+        text: `Cancel ${agree(count, 'the call that locks its key', `the ${count} calls that lock their keys`)}. This ${describeEnding('cancel')}. Then run this check again, because the next call of a key can do the same:`,
         command: changeCalls('cancel', selectionOf(all, { places: all, deadlocked: true })),
       }
       const causes = standstillsOf(lifecycle, [first.service]).filter((one) => mayExplain(waiting, one))

@@ -1,7 +1,7 @@
 import { toAction } from '@restate-preflight/core/host'
 import { deployment, failingCalls } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
-import { stepsForMismatch } from './steps.ts'
+import { stepsForMismatch } from './known-errors.ts'
 
 it.each([
   ['restate-sdk-typescript/1.17.2', 'restate-preflight replay <URL> --deployment dp_1'],
