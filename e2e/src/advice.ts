@@ -77,3 +77,12 @@ const run = async (command: string, ignoresErrors: boolean, attempts = 30): Prom
   await delay(1_000)
   return run(command, ignoresErrors, attempts - 1)
 }
+
+/** The IDs that the first part of a printed command selects. The rest of the command does not run. */
+export const listSelected = async (command = ''): Promise<readonly string[]> => {
+  const [listing = ''] = command.split(' | ')
+  if (!listing.includes('--ids')) return (command.match(/inv_\w+/g) ?? []).toSorted()
+  const env = { PATH: `${dirname(binary())}:${process.env['PATH']}` }
+  const { stdout } = await execa('sh', ['-c', listing], { env, timeout: 120_000 })
+  return (stdout.match(/\S+/g) ?? []).toSorted()
+}

@@ -1,6 +1,7 @@
 import {
   defaultVersion,
   type Developer,
+  type LocalNode,
   type ServerVersion,
   developerAt,
   serveServices,
@@ -13,6 +14,7 @@ import { type Outcome, preflight, type Report } from './preflight.ts'
 /** A node that ends with its test, and what the test does with it. */
 interface OwnServer {
   readonly running: AsyncDisposableStack
+  readonly node: LocalNode
   readonly developer: Developer
   readonly ingressUrl: string
   readonly ask: (...args: readonly string[]) => Promise<Outcome>
@@ -39,6 +41,7 @@ export const startOwnServer = async (
   const ask = (...args: readonly string[]) => preflight([...args, '--admin-url', cluster.node('n1').adminUrl])
   return {
     running,
+    node: cluster.node('n1'),
     developer,
     ingressUrl: cluster.node('n1').ingressUrl,
     ask,

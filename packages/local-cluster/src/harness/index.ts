@@ -28,3 +28,4 @@ export {
   suspects,
   isCalm,
 } from './verdicts.ts'
+export { setClockAhead, whyNoServerClock } from './server-clock.ts'
