@@ -5,6 +5,7 @@ import { reportSchemas } from '@restate-preflight/engine/schema'
 import { checksById } from '@restate-preflight/testkit/internal'
 import { cliPage, type CommandClass, type SharedFlags } from './cli-page.ts'
 import { configPage } from './config-page.ts'
+import { endingsPage } from './endings-page.ts'
 import { environmentPage } from './environment-page.ts'
 import { exitCodesPage } from './exit-codes-page.ts'
 import { factsPage } from './facts-page.ts'
@@ -27,6 +28,7 @@ export const referencePages = async (
   const pages: readonly (readonly [string, Promise<string>])[] = [
     ['cli', cliPage(commands, shared)],
     ['configuration', configPage(join(root, 'packages/core/src/settings/config.ts'), plugins)],
+    ['endings', endingsPage()],
     ['environment', environmentPage(root, Object.assign({}, ...Object.values(shared)))],
     ['exit-codes', exitCodesPage()],
     ['facts', factsPage(root)],
