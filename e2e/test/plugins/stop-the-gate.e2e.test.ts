@@ -10,6 +10,7 @@ const page = await readFile(pageFile('reference/custom-checks.md'), 'utf8')
 
 const columns = [
   ['check', undefined],
+  ['gate', undefined],
   ['check audit', false],
   ['gate pre-deploy', undefined],
   ['gate pre-deploy', true],

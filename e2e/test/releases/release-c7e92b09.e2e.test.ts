@@ -57,8 +57,8 @@ describe.each(['healthy', 'node-down', 'calls-paused', 'admin-only'])('the state
     // The gate adds its own rules.
     const { stdout } = await preflight([...gate, '-o', 'json'], { env: { ...env, ...stopClockAt(then) } })
     expect(JSON.parse(stdout)).toMatchObject({ ...then, gate: { passed, exitCode } })
-    // Today, it is too old to pass.
-    const { verdict: _verdict, gate: _gate, ...seen } = then
+    // Today, it is too old to pass, and an inconclusive report has no grade.
+    const { verdict: _verdict, gate: _gate, grade: _grade, ...seen } = then
     expect(await json(...gate)).toMatchObject({ ...seen, gate: { passed: false } })
   })
 })

@@ -52,7 +52,7 @@ const startTlsProxy = async (options: https.ServerOptions): Promise<string> => {
     copyFileSync(new URL(`../../../../e2e/fixtures/tls/${file}`, import.meta.url), file)
   const [cert, key] = [readFileSync('server.pem'), readFileSync('server.key')]
   const forward = forwardTo(await startCluster({ nodes: 1 }))
-  return await listen(https.createServer({ cert, key, ca: cert, ...options }, forward))
+  return listen(https.createServer({ cert, key, ca: cert, ...options }, forward))
 }
 
 /** The minutes between the runs of each profile, as the scheduler of `serve` gets them. `serve` itself needs a build. */
