@@ -4,14 +4,14 @@
  */
 
 import { hasUnencodedPassword } from './without-credentials.ts'
-import { findMatches, type Span } from './span.ts'
+import { findMatches, listMatches, type Span } from './span.ts'
 
 /** The logins, queries and fragments of the addresses in a text. */
 export const findAddressSecrets = (text: string): readonly Span[] => [
-  ...Array.from(text.matchAll(url)).flatMap(({ 0: whole, 1: rest = '', index }) =>
+  ...listMatches(url, text).flatMap(({ 0: whole, 1: rest = '', index }) =>
     findInUrl(rest).map((span) => shift(span, index + whole.length - rest.length)),
   ),
-  ...(text.includes('@') ? Array.from(text.matchAll(word)).flatMap(findBareLogin) : []),
+  ...(text.includes('@') ? listMatches(word, text).flatMap(findBareLogin) : []),
   ...findMatches(text, queryParameter),
   ...findMatches(text, loginOfCurl),
 ]
@@ -56,7 +56,7 @@ const findBareLogin = ({ 0: whole, index }: RegExpExecArray): readonly Span[] =>
   const [text = ''] = whole.split(/:\\*\/\\*\//, 1)
   const at = text.lastIndexOf('@')
   const user = at < 0 ? null : userOfLogin.exec(text.slice(0, at))
-  if (user === null) return []
+  if (user === null || /^[\d:]+$/.test(text.slice(user.index, at))) return []
   const [login, host] = [text.slice(user.index, at), text.slice(at + 1)]
   if (!beginsWithHost.test(host) || (onlyDomain.test(host) && labelledMailbox.test(login))) return []
   return [shift({ start: user.index, end: at }, index)]

@@ -48,11 +48,15 @@ class DataMask {
   }
 
   visit(value: unknown, place: Place): unknown {
-    if (typeof value === 'string')
-      return isHidden(value, place) ? mask : this.texts.getOrInsertComputed(value, maskText)
+    if (typeof value === 'string') return isHidden(value, place) ? mask : this.maskText(value)
     if (typeof value === 'number') return place.hidesNumbers ? mask : value
     if (typeof value !== 'object' || value === null) return value
     return Array.isArray(value) ? this.visitList(value, place) : this.visitFields(value as Fields, place)
+  }
+
+  /** For a short text, a look-up takes longer than the mask. */
+  private maskText(text: string): string {
+    return text.length < 20 ? maskText(text) : this.texts.getOrInsertComputed(text, maskText)
   }
 
   private visitList(items: readonly unknown[], place: Place): readonly unknown[] {

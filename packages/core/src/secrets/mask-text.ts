@@ -57,28 +57,22 @@ const maxRounds = 5
 
 /** Each rule reads the original text, so that none takes away the name or the quote that another one needs. */
 const findSecrets = (text: string, mayBeFile: boolean): readonly Span[] => {
-  if (plainWord.test(text)) return findKnownTokens(text)
-  return [
-    ...(text.includes('/') ? findPathTokens(text, { hasSecret, mayBeFile }) : []),
-    ...(/[:?&]/.test(text) ? findAddressSecrets(text) : []),
-    ...findWords(text),
-  ]
+  if (plainWord.test(text)) return findMatches(text, knownTokens)
+  const spans = findWords(text)
+  const inPaths = findPathTokens(text, { hasSecret, mayBeFile })
+  // A segment keeps its hash, even if another rule finds the same part.
+  return inPaths.concat(spans, /[@?&#]|curl /.test(text) ? findAddressSecrets(text) : [])
 }
 
 /** Most texts are names, IDs and times. */
 const plainWord = /^(?:[\w.-]*|[\d:.TZ-]+)$/
 
-const hasSecret = (segment: string): boolean =>
-  (plainWord.test(segment) ? findKnownTokens(segment) : findWords(segment)).length > 0
+const hasSecret = (segment: string): boolean => findWords(segment).length > 0
 
-const findWords = (text: string): readonly Span[] => [
-  ...findKnownTokens(text),
-  ...[pemBlock, bearerToken, encodedLogin].flatMap((pattern) => findMatches(text, pattern)),
-  ...findNamedValues(text),
-]
-
-const findKnownTokens = (text: string): readonly Span[] =>
-  text.search(knownTokens) < 0 ? [] : findMatches(text, knownTokens)
+const findWords = (text: string): readonly Span[] =>
+  hasFormat.test(text)
+    ? formats.flatMap((format) => findMatches(text, format)).concat(findNamedValues(text))
+    : findNamedValues(text)
 
 const pemBlock = /-----BEGIN [A-Z0-9 ]{1,40}-----[^]*?(?:-----END [A-Z0-9 ]{1,40}-----|$)/g
 
@@ -90,3 +84,9 @@ const bearerToken =
   /\b(bearer\s{1,8})(?!(?:tokens?|auth(?:entication|orization)|credentials?|scheme|header|prefix|missing|required|expired|invalid)(?![\w=-])|realm=|error=)[\w.~+/=:-]{6}[\w.~+/=:-]*/gi
 const encodedLogin =
   /\b((?:[Bb]asic|[Dd]igest|[Nn]egotiate|BASIC)\s{1,8})(?![A-Za-z][a-z-]+[.:]?(?![\w+/=])|realm=|sha\d+:)[\w.~+/=:-]{6}[\w.~+/=:-]*/g
+
+const formats = [knownTokens, pemBlock, bearerToken, encodedLogin]
+/** Few texts have any of them, and one search is faster than four. */
+const hasFormat = new RegExp(
+  formats.map(({ source, ignoreCase }) => (ignoreCase ? `(?i:${source})` : source)).join('|'),
+)

@@ -21,7 +21,7 @@ import { beginsErrorDetails, continuesError, isSecretValue, isSentenceWord } fro
 export const findNamedValues = (text: string): readonly Span[] => {
   const spans: Span[] = []
   for (let name = readName(text, 0); name !== null; name = readName(text, name.end)) {
-    const joint = readJoint(text, name)
+    const joint = name.text.endsWith('.') ? null : readJoint(text, name)
     // A name inside a value can still have its own value after that one.
     if (joint === null || joint.valueAt < (spans.at(-1)?.end ?? 0)) continue
     const kind = judgeName(text, name, joint)
@@ -52,7 +52,16 @@ const readName = (text: string, from: number): Name | null => {
 }
 
 type JointKind =
-  'element' | 'labelledElement' | 'label' | 'flag' | 'colon' | 'assignment' | 'pair' | 'call' | 'space'
+  | 'element'
+  | 'labelledElement'
+  | 'label'
+  | 'flag'
+  | 'colon'
+  | 'assignment'
+  | 'pair'
+  | 'call'
+  | 'fields'
+  | 'space'
 
 interface Joint {
   readonly kind: JointKind
@@ -91,8 +100,10 @@ const joints: readonly (readonly [JointKind, before: RegExp | null, after: strin
   ['pair', /["'`]$/, `${quote},${space}{0,80}(?=b?${quote})`],
   // Token("…")
   ['call', null, String.raw`\(${space}{0,80}(?=b?${quote})`],
+  // Cookie{name=sid, value=…}
+  ['fields', null, String.raw` ?(?=[{([][^{}()[\]]{0,100}\b[Vv]alue ?[:=])`],
   // invalid token …
-  ['space', null, ' (?:is |was )?'],
+  ['space', null, String.raw` (?:is |was )?(?=\\{0,255}["']|[\w+=.~-]{10})`],
 ]
 
 const jointPatterns = joints.map(([kind, before, after]) => ({ kind, before, after: new RegExp(after, 'y') }))
@@ -115,7 +126,7 @@ const readBefore = (text: string, { start }: Name): string => text.slice(Math.ma
 const judgeName = (text: string, name: Name, joint: Joint): NameKind | null => {
   const before = readBefore(text, name)
   const kind = classifyName(name.text) ?? classifyWords(before, name)
-  if (kind === null || name.text.endsWith('.')) return null
+  if (kind === null) return null
   // The colon in an address or an ARN assigns nothing.
   if (joint.text === ':' && /:\\*\/\\*\/$|@$|\barn:aws[^\s,;"']*$/.test(before)) return null
   if (joint.text.includes(':') && inPath.test(before)) return 'possible'
@@ -175,7 +186,7 @@ const isNoValue = (rest: string, kind: NameKind, joint: Joint, before: string): 
     case 'flag':
       return isSentenceWord(/^[a-z]+(?= )/.exec(rest)?.[0] ?? '')
     case 'space':
-      return !/^\\*["']?[\w*]/.test(rest) || /^\w+[=:(]\S/.test(rest)
+      return !/^\\*["']?\w/.test(rest) || /^\w+[=:(]\S/.test(rest)
     default:
       // A host with its port, or a file with a line.
       return joint.text === ':' && kind !== 'password' && /^\d{1,5}(?![\w-])/.test(rest)

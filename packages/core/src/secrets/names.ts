@@ -71,7 +71,7 @@ const formOfValue =
 
 /** Counts of the tokens of a language model, keys of data, and what describes or locates a secret. */
 const ordinary =
-  /\b(?:max|min|num|total|input|output|prompt|completion|cached|reasoning) tokens$|\b(?:idempotency|partition|public|primary) key$|(?<!sess|session|sasl|sasl user) (?:id|name|arn|ur[il]|path|file|ref|type|version|at|error|exception)$/
+  /\b(?:max|min|num|total|input|output|prompt|completion|cached|reasoning) tokens$|\b(?:idempotency|partition|public|primary) key$|(?<!sess|session|secret) id$|(?<!sasl|sasl user) name$| (?:arn|ur[il]|path|file|ref|type|version|at|error|exception)$/
 
 /** `STRIPE_KEY` and `x-functions-key`. Other names that end with `key` mostly identify data. */
 const keyOfSomeService = /^[A-Z\d_]+_KEY$|^[Xx]-[\w-]*[Kk]ey$/

@@ -1,5 +1,5 @@
 import { isRandom, maskSegment } from './path-segment.ts'
-import type { Span } from './span.ts'
+import { listMatches, type Span } from './span.ts'
 
 /** How the segments of a path are judged. */
 interface PathRules {
@@ -14,15 +14,16 @@ interface PathRules {
  * bucket, in the name of a file, and in a path without a host, unless an earlier word announces it.
  */
 export const findPathTokens = (text: string, { hasSecret, mayBeFile }: PathRules): readonly Span[] => {
+  if (!mayHaveSecret.test(text)) return []
   const spans: Span[] = []
-  for (const { 0: whole, 1: afterScheme, 2: afterHost, index } of text.matchAll(path)) {
+  for (const { 0: whole, 1: afterScheme, 2: afterHost, index } of listMatches(path, text)) {
     const segments = afterScheme ?? afterHost ?? ''
     const offset = whole.length - segments.length
     const before = text.slice(Math.max(0, index - 10), index)
     const isCallable =
       offset === 0 ? /\burl: $/.test(before) : !(whole.startsWith(':') && storage.test(before))
     const announcedAt = whole.search(placeOfToken)
-    for (const { 0: segment, index: own } of segments.matchAll(/[^/\\]+/g)) {
+    for (const { 0: segment, index: own } of listMatches(eachSegment, segments)) {
       const isAnnounced = announcedAt >= 0 && announcedAt < offset + own
       const isFile = mayBeFile && own + segment.length === segments.length && extension.test(segment)
       const isToken = isAnnounced
@@ -35,6 +36,10 @@ export const findPathTokens = (text: string, { hasSecret, mayBeFile }: PathRules
   }
   return spans
 }
+
+/** Saves the search for paths in most texts: a token is long, and a value follows a sign. */
+const mayHaveSecret = /(?<!:\/)\/(?:[^\s/]{12}|[^\s/]*[=:(%])/
+const eachSegment = /[^/\\]+/g
 
 const segments = String.raw`(\/[^\s"'<>?#]*[^\s"'<>?#)\],.:;\\])`
 /** In a tunnel of Restate Cloud, a path begins with the environment, the tunnel and the host behind it. */

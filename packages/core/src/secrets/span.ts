@@ -24,10 +24,17 @@ export const hideSpans = (text: string, spans: readonly Span[]): string => {
 
 /** The matches of a global pattern. Its first group, if it has one, begins the match and stays. */
 export const findMatches = (text: string, pattern: RegExp): readonly Span[] =>
-  Array.from(text.matchAll(pattern), ({ 0: match, 1: kept = '', index }) => ({
+  listMatches(pattern, text).map(({ 0: match, 1: kept = '', index }) => ({
     start: index + kept.length,
     end: index + match.length,
   }))
+
+/** The matches of a global pattern that is never empty. `matchAll` copies its pattern, which takes longer than searching a short text. */
+export const listMatches = (pattern: RegExp, text: string): readonly RegExpExecArray[] => {
+  const matches: RegExpExecArray[] = []
+  for (let match = matchAt(pattern, text, 0); match !== null; match = pattern.exec(text)) matches.push(match)
+  return matches
+}
 
 /** The match of a sticky pattern at a position, or the next match of a global one. */
 export const matchAt = (pattern: RegExp, text: string, position: number): RegExpExecArray | null => {

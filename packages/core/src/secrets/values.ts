@@ -23,7 +23,8 @@ export const continuesError = (kind: NameKind, rest: string): boolean => {
     const telling = /^token$/i.test(first) ? second : first
     return /^\d{1,3}$/.test(first) || (second !== undefined && isSentenceWord(telling ?? ''))
   }
-  if (/^\d{1,5}$/.test(first) || errorCode.test(first) || isSentenceWord(first)) return true
+  if (/^\d{1,5}$/.test(first) || /^\d+ [<>]/.test(rest) || errorCode.test(first) || isSentenceWord(first))
+    return true
   return second !== undefined && ordinaryWord.test(first)
 }
 
@@ -41,9 +42,9 @@ export const beginsErrorDetails = (rest: string): boolean => errorDetails.test(r
 const errorDetails =
   /^(?:(?:[A-Z][a-z]+)+ ?)?[[{(<][\s\\"']{0,9}(?:\d{3}\]|(?:urlopen )?[Ee]rr(?:or|no)|[Mm]essage|[Cc]ode|kind|[Ss]tatus)|^https?:\/\//
 
-/** Says that there is no secret, or how one is used. */
+/** Says that there is no secret, where it is, or how it is used. */
 const state =
-  /^(?:|\*{3}|\[\]|\{\}|true|false|yes|no|on|off|null|<?nil>?|none|undefined|optional(?:\.empty)?|empty|unset|(?:en|dis)abled|required|missing|(?:in)?valid|expired|revoked|denied|unauthorized|forbidden|timeout|eof|bearer|basic)\.?$/i
+  /^(?:\W?|\*{3}|arn:aws\S*|\[\]|\{\}|true|false|yes|no|on|off|null|<?nil>?|none|undefined|optional(?:\.empty)?|empty|unset|(?:en|dis)abled|required|missing|(?:in)?valid|expired|revoked|denied|unauthorized|forbidden|timeout|eof|bearer|basic)\.?$/i
 
 const amount = /^\d[\d.,_]{0,14}[kKM]?$/
 
