@@ -7,6 +7,6 @@ export const jsonLine = (value: object): string => `${escapeControls(JSON.string
 /** JSON allows these characters, but terminals and pipelines interpret them as commands or as a change of the writing direction. */
 export const escapeControls = (text: string): string =>
   text.replaceAll(
-    /[\u007f-\u009f\u2028-\u202e\u2066-\u2069]|#(?=#(?:vso)?\[)/giu,
+    /[\u007f-\u009f\u2028-\u202e\u2066-\u2069]|#(?=#(?i:vso)?\[)/g,
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
   )

@@ -39,7 +39,8 @@ export const contentOf = (
   }
 }
 
-type Secrets = 'hide' | 'keep'
+/** Whether the credentials in a plain value are hidden. */
+export type Secrets = 'hide' | 'keep'
 
 /** Only the version of a compressed registry is decoded, so it has no object to show or compare. */
 const summarizeCompressed = (bytes: Uint8Array, version: number | undefined): MetadataContent => {

@@ -18,6 +18,7 @@ import { readStored, readVersion, routesAmong } from '../collect/routes.ts'
 import { createMeter } from '../transport/meter.ts'
 import type { Reply } from '../transport/reply.ts'
 import type { CallContext } from '../transport/session.ts'
+import type { Secrets } from './content.ts'
 import { readOf, unread, type MetadataRead } from './read.ts'
 
 /** A registered node, or one that answered. */
@@ -38,6 +39,8 @@ export interface MetadataRequest {
   readonly node: string | null
   /** How long the store may take to answer through any node. The transfer of `schema_registry` may take longer. Default: no limit of its own. */
   readonly patienceMs?: number
+  /** Default: `hide`. */
+  readonly secrets?: Secrets
 }
 
 /** The nodes at one moment, and functions to read metadata through them. */
@@ -97,18 +100,13 @@ export const readerOf = (
     }
     return race((route, context) => readFromCluster(route, key, context), patienceMs)
   }
-  const throughAny = async (key: string, patienceMs?: number) => {
-    const found = await findValue(key, patienceMs)
+  const throughAny = async (asked: MetadataRequest) => {
+    const found = await findValue(asked.key, asked.patienceMs)
     // The error of the node is more informative than the failed read.
-    if (found.via === null && silence !== null) return unread({ key, at: 'linearizable' }, null, silence)
-    return readOf(
-      { key, at: 'linearizable' },
-      found.via === null ? null : nodeOfRoute(found.via),
-      found.reply,
-    )
+    if (found.via === null && silence !== null) return unread(asked, null, silence)
+    return readOf(asked, found.via === null ? null : nodeOfRoute(found.via), found.reply)
   }
-  const throughLeader = async (key: string) => {
-    const asked = { key, at: 'leader' } as const
+  const throughLeader = async (asked: MetadataRequest) => {
     const { direct } = routesAmong(own, true)
     if (direct === null || direct === 'unknown') {
       // The leader may be known, but not reachable from here.
@@ -118,22 +116,23 @@ export const readerOf = (
       const leader = nodes.find(({ key, error }) => named.includes(key) && error !== null)
       return unread(asked, leader ?? null, silence ?? leader?.error ?? errorRecord('RP4003'))
     }
-    return readOf(asked, nodeOfRoute(direct), await readStored(direct, key, call))
+    return readOf(asked, nodeOfRoute(direct), await readStored(direct, asked.key, call))
   }
   const throughNode = async (
-    { key, at }: MetadataRequest,
+    asked: MetadataRequest,
     node: ReaderNode,
     contact: Contact,
   ): Promise<MetadataRead> => {
-    if (node.error !== null) return unread({ key, at }, node, node.error)
+    const { key, at } = asked
+    if (node.error !== null) return unread(asked, node, node.error)
     switch (at) {
       case 'linearizable':
-        return readOf({ key, at }, node, await readStored(contact.proxy, key, call))
+        return readOf(asked, node, await readStored(contact.proxy, key, call))
       case 'leader':
-        return readOf({ key, at }, node, await readStored(contact.direct, key, call))
+        return readOf(asked, node, await readStored(contact.direct, key, call))
       case 'cached': {
         if (!isCachedKey(key)) throw new Error(`nodes do not cache ${key}`)
-        const read = readOf({ key, at }, node, await readCached(contact, key, call))
+        const read = readOf(asked, node, await readCached(contact, key, call))
         if (read.status !== 'present' || read.content.notUnpacked === undefined || node.ident === null)
           return read
         // A cache has no entry with a version, but the node reports it.
@@ -153,7 +152,7 @@ export const readerOf = (
       const named = request.node ?? (at === 'cached' ? firstAnswering(nodes) : null)
       if (named === null) {
         if (at === 'cached') return unread({ key, at }, null, silence ?? undefined)
-        return at === 'leader' ? throughLeader(key) : throughAny(key, request.patienceMs)
+        return at === 'leader' ? throughLeader(request) : throughAny(request)
       }
       const node = nodes.find((one) => one.key === named)
       const contact = contacts.get(named)

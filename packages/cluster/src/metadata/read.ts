@@ -3,7 +3,7 @@ import type { MetadataContent, MetadataNode, MetadataReading } from '@restate-pr
 import type { Instant } from '@restate-preflight/core/model'
 import type { VersionedValue } from '@restate-preflight/wire'
 import type { Reply } from '../transport/reply.ts'
-import { contentOf } from './content.ts'
+import { contentOf, type Secrets } from './content.ts'
 
 /** The result of reading a key from one source. */
 export type MetadataRead = {
@@ -26,7 +26,12 @@ export const readOf = (
   if (reply.value === undefined) return { reading, status: 'absent' }
   const { bytes, version } = reply.value
   const stored = asked.at === 'cached' ? undefined : (version?.value ?? 0)
-  return { reading, status: 'present', content: contentOf(asked.key, bytes, stored), raw: bytes }
+  return {
+    reading,
+    status: 'present',
+    content: contentOf(asked.key, bytes, stored, asked.secrets),
+    raw: bytes,
+  }
 }
 
 /** The result if the read failed or there was no node to read from. */
@@ -37,7 +42,7 @@ export const unread = (
   readAt: Instant | null = null,
 ): MetadataRead => ({ reading: { ...readingOf(asked, node), readAt }, status: 'unread', error })
 
-type Asked = Pick<MetadataReading, 'key' | 'at'>
+type Asked = Pick<MetadataReading, 'key' | 'at'> & { readonly secrets?: Secrets }
 
 const readingOf = ({ key, at }: Asked, node: MetadataNode | null): MetadataReading => ({
   key,

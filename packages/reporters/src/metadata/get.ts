@@ -38,7 +38,7 @@ const bodyLines = ({ width }: Page, { codec }: MetadataSummary, value: Json): Bl
       'The content is compressed, and is not shown. To save it, add -o raw=FILE --no-redact.',
       width,
     )
-  return escapeControls(JSON.stringify(value, null, 2)).split('\n')
+  return [escapeControls(JSON.stringify(value, null, 2))]
 }
 
 const atWords = {

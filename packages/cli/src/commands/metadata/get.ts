@@ -30,17 +30,18 @@ type PresentRead = Extract<MetadataRead, { status: 'present' }>
 /** Reads one key through a given address or, if that is not enough, through a discovered node. */
 export const readOne = async (
   cluster: Cluster,
-  { key, at, node }: GetRequest,
+  { key, at, node, redact }: GetRequest,
   signal: AbortSignal,
 ): Promise<GetResult> => {
+  const secrets = redact ? 'hide' : 'keep'
   if (node === undefined && at !== 'leader') {
     const reader = await cluster.discover({ nearest: true, signal })
-    const read = await reader.read({ key, at, node: null, patienceMs })
+    const read = await reader.read({ key, at, node: null, patienceMs, secrets })
     if (read.status !== 'unread' || signal.aborted) return { reader, read }
   }
   const reader = await cluster.discover({ signal })
   const named = node === undefined ? null : (nodeNamed(reader, node)?.key ?? null)
-  return { reader, read: await reader.read({ key, at, node: named }) }
+  return { reader, read: await reader.read({ key, at, node: named, secrets }) }
 }
 
 /** If a node takes longer, it may be waiting for a leader. The read is then canceled, and other nodes are searched. */
@@ -70,7 +71,7 @@ export const getReport = ({ reader, read }: GetResult, { key, redact }: GetReque
         ...nothing,
         summary: summaryOf(content),
         redacted: hasBody && redact && mayHoldSecrets(key),
-        value: hasBody ? selectBody(key, read, redact) : null,
+        value: hasBody ? selectBody(key, read) : null,
         dump: isDumped ? dumpLines(raw, dumpedBytes) : [],
         error: problemOf(read, reader),
       }
@@ -95,8 +96,8 @@ export const documentOf = (key: string, raw: Uint8Array): string => {
 const dumpedBytes = 256
 
 /** A plain value is already decoded, which takes seconds for a large registry. */
-const selectBody = (key: string, { content: { object }, raw }: PresentRead, redact: boolean): Json => {
-  if (object?.kind === 'plain') return redact ? object.value : (object.reveal?.() ?? object.value)
+const selectBody = (key: string, { content: { object }, raw }: PresentRead): Json => {
+  if (object?.kind === 'plain') return object.value
   const { body } = decodeMetadataValue(key, raw)
   return body.ok ? body.json : null
 }
