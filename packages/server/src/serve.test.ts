@@ -103,7 +103,7 @@ it('waits for a running check when it stops, and ignores its result', { timeout:
   await vi.waitFor(() => expect(calls).toEqual(['start']), { timeout: 10_000 })
   await server[Symbol.asyncDispose]()
   expect(calls).toEqual(['start', 'end'])
-  expect(server.lines.slice(1)).toEqual(['stopping'])
+  expect(server.lines.slice(1)).toEqual(['schedules of shop: default every 200ms', 'stopping'])
 })
 
 it('reports an address that is in use', async () => {
