@@ -64,7 +64,7 @@ it('asks the cluster of the selected environment, and prints commands that keep 
   const env = { RESTATE_CLI_CONFIG_HOME: folder }
   const listed = async (...flags: readonly string[]) => {
     const { stdout } = await preflight(['can-i', 'remove', 'deployment', '--unused', ...flags], { env })
-    const command = /RESTATE_[^]*? restate[\s\\]+deployments /.exec(stdout)?.[0] ?? 'false'
+    const command = /RESTATE_[^]*? restate(?: -e prod)?[\s\\]+deployments /.exec(stdout)?.[0] ?? 'false'
     const PATH = `${dirname(restateBinary())}:${process.env['PATH']}`
     return {
       stdout,
