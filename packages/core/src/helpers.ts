@@ -52,6 +52,7 @@ export {
   type ValueLimit,
   valueLimitIn,
 } from './metadata/metadata-size-limit.ts'
+export { type ControllerPatience, findControllerPatience } from './cluster/controller-settings.ts'
 export { findSnapshotsAhead, type LogFacts } from './cluster/snapshots-ahead.ts'
 export { changeText } from './model/change.ts'
 export { changesOfEdit } from './metadata/edits.ts'

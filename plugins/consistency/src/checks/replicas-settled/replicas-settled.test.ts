@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
 import type { RegisteredNode } from '@restate-preflight/core/model'
-import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { clusterBuilder, type ClusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
 import { epochOfPartition0, seen, stale, unplaced } from '../../../test/processors.ts'
 import { replicasSettled } from './replicas-settled.ts'
@@ -13,8 +13,19 @@ const workerOf = (id: number, workerState: RegisteredNode['workerState']) =>
 
 const moving = epochOfPartition0(({ current }) => ({ next: { ...current, replicaSet: [1, 3] } }))
 
+/** As an admin node with 1.8.2 reports them. */
+const patient = (builder: ClusterBuilder, policy = 'catch-up-time') =>
+  builder.set(
+    facts.settings,
+    { 'admin.leader-handover-policy': policy, 'admin.reconfiguration-grace-period': '5m' },
+    'N1',
+  )
+
+const leavingN2 = () => epochOfPartition0(({ current }) => ({ next: { ...current, replicaSet: [1] } }))
+
 checkTester(replicasSettled, {
   passes: [
+    { name: 'a move that only waits for the change of its leader', snapshot: patient(leavingN2()) },
     { name: 'replicas that are up to date', snapshot: clusterBuilder() },
     { name: 'a drained worker', snapshot: workerOf(3, 'draining') },
     {
@@ -23,6 +34,16 @@ checkTester(replicasSettled, {
     },
   ],
   finds: [
+    {
+      name: 'a move whose leader could change at once',
+      snapshot: patient(leavingN2(), 'immediate'),
+      findings: [{ message: 'moving', targets: ['0'] }],
+    },
+    {
+      name: 'a move whose new replica is missing, although leaders change late',
+      snapshot: patient(epochOfPartition0(({ current }) => ({ next: { ...current, replicaSet: [1, 3] } }))),
+      findings: [{ message: 'moving', targets: ['0'] }],
+    },
     {
       name: 'replicas that move',
       snapshot: moving,

@@ -8,7 +8,7 @@ import {
   preflight,
   restatectl,
 } from '@restate-preflight/core'
-import { isLeaving } from '@restate-preflight/core/helpers'
+import { findControllerPatience, formatDuration, isLeaving } from '@restate-preflight/core/helpers'
 import { ifAllAreDown } from '../../causes.ts'
 import { activeReplicas } from '../../seen-replicas.ts'
 
@@ -26,8 +26,13 @@ export const replicasSettled = defineCheck({
   onRequest: true,
   severity: 'high',
   per: 'partition',
-  facts: { epoch: facts.epoch, register: facts.nodesConfiguration, views: facts.clusterState },
-  absence: { handled: ['views'] },
+  facts: {
+    epoch: facts.epoch,
+    register: facts.nodesConfiguration,
+    views: facts.clusterState,
+    settings: facts.settings,
+  },
+  absence: { handled: ['views'], spared: ['settings'] },
   transitional: true,
   options: freshness,
   messages: {
@@ -80,17 +85,37 @@ export const replicasSettled = defineCheck({
     if (epoch === null || epoch.current.version === 0) return notApplicable('it has no stored replica set')
     const replicas = epoch.current.replicaSet.map(nodeKey)
     const data = { partition: target.id, current: replicas }
-    if (epoch.next !== null) return report('moving', { ...data, next: epoch.next.replicaSet.map(nodeKey) })
+    const views = freshViews(available('views'), options.maxAgeMs)
+    const active = activeReplicas(views.values(), Number(target.id))
+    const { gracePeriodMs, defersHandover } = findControllerPatience(facts.register, available('settings'))
+    const next = epoch.next?.replicaSet.map(nodeKey)
+    // The move then only waits for the change of the leader, and the old replicas are no longer needed.
+    const hasArrived = defersHandover && next?.every((node) => active.has(node)) === true && next.length > 0
+    if (next !== undefined && !hasArrived) return report('moving', { ...data, next })
     const draining = facts.register.nodes
       .filter(isLeaving)
       .map(({ id }) => nodeKey(id))
       .filter((node) => replicas.includes(node))
     if (draining.length > 0) return report('draining', { ...data, nodes: draining })
-    const views = freshViews(available('views'), options.maxAgeMs)
     if (views.size === 0) return unknown('no admin node has a fresh view of the partitions')
-    const active = activeReplicas(views.values(), Number(target.id))
-    const behind = replicas.filter((node) => !active.has(node))
+    const behind = (next ?? replicas).filter((node) => !active.has(node))
     if (behind.length === 0) return
-    report('behind', { ...data, nodes: behind }, { follows: ifAllAreDown(lifecycle, behind) })
+    const follows = ifAllAreDown(lifecycle, behind)
+    const areKept = follows.length > 0 && gracePeriodMs > 0
+    report('behind', { ...data, nodes: behind }, { follows, ...(areKept && { fix: outlast(gracePeriodMs) }) })
   },
 })
+
+/** The default timeout of `wait` ends before the replicas begin to move. */
+const outlast = (gracePeriodMs: number): readonly ActionDraft[] => [
+  {
+    text: `Restate keeps the replicas on a node that is down for ${formatDuration(gracePeriodMs)}. Start {nodes}, or wait until they have moved:`,
+    command: preflight(
+      'wait',
+      '--for',
+      'consistency/replicas-settled',
+      '--timeout',
+      formatDuration(gracePeriodMs + 300_000),
+    ),
+  },
+]

@@ -2,7 +2,7 @@ import { facts } from '@restate-preflight/core'
 import type { Json } from '@restate-preflight/core/model'
 import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
-import { withRegistration } from '../../../test/broken-clusters.ts'
+import { withIdent, withRegistration } from '../../../test/broken-clusters.ts'
 import { leadersSpread } from './leaders-spread.ts'
 
 /** N1 leads this number of 24 partitions, and N2 the others. Both have replicas of all. */
@@ -19,8 +19,16 @@ const withLeaders = (count: number, leadershipPolicy: Json = null, replicaSet = 
   return builder
 }
 
+const afterRestart = (policy: string, ageSeconds: number): ClusterBuilder =>
+  withIdent(withLeaders(24), 'N2', { ageSeconds }).set(
+    facts.settings,
+    { 'admin.leader-handover-policy': policy },
+    'N1',
+  )
+
 checkTester(leadersSpread, {
   passes: [
+    { name: 'leaders that have yet to return to a node', snapshot: afterRestart('catch-up-time', 120) },
     { name: 'a healthy cluster', snapshot: clusterBuilder() },
     { name: 'some more leaders on one node', snapshot: withLeaders(20) },
     {
@@ -34,6 +42,11 @@ checkTester(leadersSpread, {
     },
   ],
   finds: [
+    ...[afterRestart('immediate', 120), afterRestart('catch-up-time', 900)].map((snapshot, index) => ({
+      name: `leaders that should have returned (${index})`,
+      snapshot,
+      findings: [{ message: 'many-leaders' as const, targets: ['cluster'] }],
+    })),
     {
       name: 'nearly all leaders on one node',
       snapshot: withLeaders(22),

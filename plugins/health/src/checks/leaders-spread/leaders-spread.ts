@@ -1,5 +1,5 @@
 import { defineCheck, facts, nodeKey, restatectl } from '@restate-preflight/core'
-import { versionsWith } from '@restate-preflight/core/helpers'
+import { findControllerPatience, versionsWith } from '@restate-preflight/core/helpers'
 import type { EpochMetadata, NodesConfiguration } from '@restate-preflight/core/model'
 import { allEpochs } from '../../all-epochs.ts'
 
@@ -10,9 +10,15 @@ export const leadersSpread = defineCheck({
   severity: 'info',
   // Before, an operator cannot move leaders.
   applies: { restate: versionsWith('leadership-policy') },
-  facts: { epochs: facts.epoch, table: facts.partitionTable, configuration: facts.nodesConfiguration },
-  absence: { handled: ['epochs'] },
-  // After a restart, leaders return to a node within seconds.
+  facts: {
+    epochs: facts.epoch,
+    table: facts.partitionTable,
+    configuration: facts.nodesConfiguration,
+    idents: facts.ident,
+    settings: facts.settings,
+  },
+  absence: { handled: ['epochs'], spared: ['idents', 'settings'] },
+  // After a restart, leaders return to a node within seconds, unless the controller defers that.
   settleMs: 30_000,
   required: false,
   messages: {
@@ -29,7 +35,7 @@ export const leadersSpread = defineCheck({
     },
   },
   run(context) {
-    const { facts, report } = context
+    const { facts, available, report } = context
     const workers = activeWorkers(facts.configuration)
     const epochs = [...allEpochs(context)].flatMap(([id, epoch]) => (epoch === null ? [] : [{ id, epoch }]))
     const byLeader = Map.groupBy(epochs, ({ epoch }) => epoch.leader?.nodeId.id)
@@ -41,6 +47,14 @@ export const leadersSpread = defineCheck({
     const replicas = led(busiest).flatMap(({ epoch }) => (isFree(epoch) ? epoch.current.replicaSet : []))
     // Its leaders were pinned there, or have no other replica.
     if (!workers.some((worker) => worker !== busiest && replicas.includes(worker))) return
+    const isNew = (worker: number): boolean =>
+      worker !== busiest &&
+      (available('idents').get(nodeKey(worker))?.ageSeconds ?? Infinity) < handoverSeconds
+    if (
+      findControllerPatience(facts.configuration, available('settings')).defersHandover &&
+      replicas.some(isNew)
+    )
+      return
     report('many-leaders', {
       node: nodeKey(busiest),
       count: led(busiest).length,
@@ -52,6 +66,9 @@ export const leadersSpread = defineCheck({
 
 /** Number of leaders above twice the share that a node can have by chance. */
 const tolerated = 4
+
+/** How long leaders may take to return to a node. The release notes of Restate 1.8.2 expect several minutes under load. */
+const handoverSeconds = 600
 
 const activeWorkers = ({ nodes }: NodesConfiguration): readonly number[] =>
   nodes.filter(({ workerState }) => workerState === 'active').map(({ id }) => id)
