@@ -82,7 +82,12 @@ it(
       expect.stringContaining(`cancel ${id}`),
     ])
     expect(await developer.call('Old/run')).toBe('new')
+    // The old call was a delayed send.
     expect(await ask('--wait', '1m')).toMatchObject({
+      answer: 'no',
+      because: expect.stringContaining('1 delayed send from clients of the ingress to Old/run'),
+    })
+    expect(await ask('--wait', '1m', '--accept', 'delayed-sends')).toMatchObject({
       answer: 'yes',
       notes: expect.arrayContaining([expect.stringMatching(/To migrate: \d+ calls?,/)]),
     })

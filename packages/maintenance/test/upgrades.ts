@@ -1,5 +1,5 @@
 import { facts } from '@restate-preflight/core'
-import { type StoredCalls, storedCalls } from '@restate-preflight/core/host'
+import { type StoredCalls, delayedSends, storedCalls } from '@restate-preflight/core/host'
 import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 
 /** Three nodes that have not migrated. Those without a version of their own have the first one. */
@@ -18,13 +18,15 @@ export const withVersions = (...versions: readonly (string | null)[]): ClusterBu
         }),
         admin,
       ),
-    clusterBuilder({ version: '1.7.12' }).change(facts.nodesConfiguration, (configuration) => ({
-      ...configuration,
-      nodes: configuration.nodes.map((node, index) => ({
-        ...node,
-        binaryVersion: versions[index] ?? versions[0] ?? null,
-      })),
-    })),
+    clusterBuilder({ version: '1.7.12' })
+      .change(facts.nodesConfiguration, (configuration) => ({
+        ...configuration,
+        nodes: configuration.nodes.map((node, index) => ({
+          ...node,
+          binaryVersion: versions[index] ?? versions[0] ?? null,
+        })),
+      }))
+      .set(delayedSends, []),
   )
 
 /** Three nodes with 1.7.12, whose calls were counted. The other partitions have as many calls together as the largest one. */
@@ -33,3 +35,9 @@ export const beforeUpgrade = ({
   started = [],
 }: Partial<Pick<StoredCalls, 'started'> & Pick<StoredCalls['unmigrated'], 'largest'>> = {}): ClusterBuilder =>
   withVersions('1.7.12').set(storedCalls, { started, unmigrated: { total: 2 * largest, largest } })
+
+/** Three nodes with 1.7.12, on which a service has just made a delayed send. */
+export const withDelayedSends = (): ClusterBuilder =>
+  withVersions('1.7.12').set(delayedSends, [
+    { sender: 'Cart', service: 'Mail', handler: 'remind', count: 1, newestSeconds: 3 },
+  ])

@@ -1,6 +1,7 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import type { StoredCalls } from '@restate-preflight/core/host'
+import type { DelayedSends, StoredCalls } from '@restate-preflight/core/host'
 import type { AdminClient } from './admin-client.ts'
+import { secondsSince } from './queries.ts'
 import { rowsOf } from './read-services.ts'
 
 /**
@@ -19,6 +20,37 @@ export const readStoredCalls = async (
   ])
   return { started, unmigrated: { total: sums?.total ?? 0, largest: sums?.largest ?? 0 } }
 }
+
+/**
+ * Reads who has made delayed sends lately.
+ * @throws PreflightError RP4022, and the errors of the client.
+ */
+export const readDelayedSends = async (
+  client: AdminClient,
+  signal: AbortSignal,
+): Promise<readonly DelayedSends[]> => {
+  const rows = await rowsOf<SendsRow>(client, delayedQuery, signal)
+  return rows.map(({ sender = null, service, handler, count, newest, now }) => ({
+    sender,
+    service,
+    handler,
+    count,
+    newestSeconds: Math.max(secondsSince(newest, now), 0),
+  }))
+}
+
+interface SendsRow extends Pick<DelayedSends, 'service' | 'handler' | 'count'> {
+  readonly sender?: string | null
+  readonly newest: string
+  readonly now: string
+}
+
+/** A day includes daily jobs, and is as long as Restate retains calls by default. */
+const delayedQuery = `-- restate-preflight: delayed
+  SELECT invoked_by_service_name AS sender, target_service_name AS service, target_handler_name AS handler, count(*) AS count,
+    max(created_at) AS newest, now() AS now
+  FROM sys_invocation_status WHERE scheduled_at IS NOT NULL AND created_at > now() - INTERVAL '24 hours'
+  GROUP BY 1, 2, 3 ORDER BY newest DESC LIMIT 100`
 
 const startedQuery = `-- restate-preflight: protocols
   SELECT pinned_service_protocol_version AS protocol, pinned_deployment_id AS deployment, count(*) AS count, min(id) AS example

@@ -14,6 +14,7 @@ import {
   maskTexts,
   serviceFacts,
   stoppedPartitions,
+  delayedSends,
   storedCalls,
   toErrorRecord,
   withFacts,
@@ -29,7 +30,7 @@ import { createAttempt, type EarlyContact, timeoutsForNode } from './early-conta
 import { once } from './once.ts'
 import { forgive, withBudget } from './query-budget.ts'
 import { serviceReads, withPartitionsAnswer } from './read-services.ts'
-import { readStoredCalls } from './stored-calls.ts'
+import { readDelayedSends, readStoredCalls } from './stored-calls.ts'
 
 /**
  * Adds the wanted facts about services to a snapshot. Never rejects because of the cluster. `probing` resolves to the same snapshot with
@@ -43,7 +44,7 @@ export type WithServices = (
   early?: EarlyContact,
 ) => Promise<Snapshot>
 
-const adminFacts = { ...serviceFacts, storedCalls }
+const adminFacts = { ...serviceFacts, storedCalls, delayedSends }
 
 type FactName = keyof typeof adminFacts
 
@@ -130,6 +131,7 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
         // The port of a node leads to that node.
         ...(given === undefined && { registryViews: () => Promise.resolve([]) }),
         storedCalls: () => readStoredCalls(budgeted, snapshot, signal),
+        delayedSends: () => readDelayedSends(budgeted, signal),
       }
     })
     const unavailable = (name: FactName, error: unknown): Fact<never> => ({

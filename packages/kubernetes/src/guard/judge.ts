@@ -1,7 +1,7 @@
 import { PreflightError } from '@restate-preflight/core'
 import { membersIn } from '@restate-preflight/core/host'
 import type { SnapshotSource } from '@restate-preflight/engine'
-import { canI, findUnreadCalls, readMembership } from '@restate-preflight/maintenance'
+import { canI, findUnreadCalls, readMembership, whySendsUnread } from '@restate-preflight/maintenance'
 import type { RestatePod } from '../restate-pods.ts'
 import { isJustApproved } from './approvals.ts'
 import type { Change } from './change.ts'
@@ -116,7 +116,10 @@ const askCanI = async (
     accepted: acceptedIn(seen),
     weakMembers: seen.state.weakMembers,
   })
-  const unreadCalls = to === undefined ? null : (findUnreadCalls(snapshot, to)?.because ?? null)
+  const unreadCalls =
+    to === undefined
+      ? null
+      : (findUnreadCalls(snapshot, to)?.because ?? whySendsUnread(snapshot, to, acceptedIn(seen)))
   const verdict = firstVerdict(answerRules, { ...seen, question, report, unreadCalls }) ?? {
     ...allowed(
       'safe',

@@ -34,7 +34,7 @@ export type WithObjects = Omit<WithNodes, 'membership'>
 export interface WithAnswer extends WithNodes {
   readonly question: GuardQuestion
   readonly report: CanIReport
-  /** Why it is not known whether the upgrade that the pod begins would end calls; null if it is known. */
+  /** Why it is not known whether the upgrade that the pod begins would end calls or crash on them; null if it is known. */
   readonly unreadCalls: string | null
 }
 

@@ -1,4 +1,5 @@
 import { facts } from '@restate-preflight/core'
+import { delayedSends } from '@restate-preflight/core/host'
 import { describe, expect, it } from 'vitest'
 import { entry } from '../../test/guard-objects.ts'
 import { cluster, official, rollout, type Scene, supported, verdictIn } from '../../test/guard-scenes.ts'
@@ -9,11 +10,11 @@ const verdict = ({ restate = cluster(), ...scene }: Scene) =>
     restate: restate.lose(facts.adminApi, undefined, 'RP2101').lose(facts.deployments, undefined, 'RP2101'),
   })
 
-const accepting = ({ statefulSet, ...scene }: Scene): Scene => ({
+const accepting = ({ statefulSet, ...scene }: Scene, name = 'unread-calls'): Scene => ({
   ...scene,
   statefulSet: {
     ...statefulSet,
-    metadata: { ...statefulSet?.metadata, annotations: { 'restate-preflight/accept': 'unread-calls' } },
+    metadata: { ...statefulSet?.metadata, annotations: { 'restate-preflight/accept': name } },
   },
 })
 
@@ -40,5 +41,50 @@ describe('a guard that cannot read the Admin API', () => {
       outcome: 'denied',
       rule: 'can-i',
     })
+  })
+})
+
+describe('the first pod of an upgrade that migrates partitions', () => {
+  const migrating = (scene: Scene = supported()): Scene => {
+    for (const admin of ['N1', 'N2', 'N3'])
+      scene.restate?.change(
+        facts.clusterState,
+        (view) => ({
+          ...view,
+          nodes: view.nodes.map((node) =>
+            node.state === 'dead'
+              ? node
+              : { ...node, partitions: node.partitions.map((own) => ({ ...own, enabledFeatures: [] })) },
+          ),
+        }),
+        admin,
+      )
+    return scene
+  }
+  const sending = (scene: Scene): Scene => {
+    scene.restate?.set(delayedSends, [
+      { sender: 'Cart', service: 'Mail', handler: 'remind', count: 1, newestSeconds: 3 },
+    ])
+    return scene
+  }
+
+  it('is denied after delayed sends, until an annotation accepts them', async () => {
+    expect(await verdictIn(sending(migrating()))).toMatchObject({
+      outcome: 'denied',
+      message: expect.stringMatching(
+        /from Cart to Mail\/remind.*keep these senders.*accept=delayed-sends\./s,
+      ),
+    })
+    expect(await verdictIn(accepting(sending(migrating()), 'delayed-sends'))).toMatchObject({
+      outcome: 'safe',
+    })
+  })
+
+  it('is denied if they could not be read, until an annotation accepts that', async () => {
+    expect(await verdictIn(migrating())).toMatchObject({
+      outcome: 'denied',
+      message: expect.stringMatching(/^Unknown: a delayed send .*accept=unread-calls\./),
+    })
+    expect(await verdictIn(accepting(migrating()))).toMatchObject({ outcome: 'safe' })
   })
 })

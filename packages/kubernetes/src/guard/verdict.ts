@@ -65,7 +65,8 @@ export const deniedBy = (
     return denied(answer, because, details)
   }
   // The last step names `--accept`, for which the guard has an annotation.
-  if (rule === 'custom-check') return denied(answer, because, ...nextSteps.slice(0, -1).map(actionText))
+  if (rule === 'custom-check' || rule === 'delayed-sends')
+    return denied(answer, because, ...nextSteps.slice(0, -1).map(actionText))
   if (rule === 'check-without-result' && comparedWith?.error)
     return denied(answer, because, describeComparison(comparedWith))
   const lacksOthers = rule === 'component-stops'

@@ -28,7 +28,8 @@ import { applyRules, type Ruling } from './rules.ts'
 import { type NodeSituation, situationOf } from '../question/situation.ts'
 import { withStoredCalls } from '../upgrade/with-stored-calls.ts'
 
-export interface AskInput extends Pick<DriveInput, 'source' | 'signal' | 'clock'>, Pick<Question, 'to'> {
+export interface AskInput
+  extends Pick<DriveInput, 'source' | 'signal' | 'clock'>, Pick<Question, 'to' | 'accepted'> {
   /** The step that is asked about, if it is known before the first read. Default: an upgrade if `to` is set. */
   readonly step?: Question['step']
   /** Only checks with `facts.step` or a `keepNodesRunning` message run. */
@@ -65,7 +66,7 @@ export const askCluster = (input: AskInput): Promise<Asked> => {
         startedMs: previous?.pausedUntilMs ?? startedMs,
         earlier: [],
       }),
-    isDone: ({ answer }, { isLive }) => answer === 'yes' || !isLive,
+    isDone: ({ answer, isFinal }, { isLive }) => answer === 'yes' || isFinal === true || !isLive,
     untilMs,
     progressOf: (judged, { leftMs }) => ({ judged, leftMs }),
   })
@@ -75,7 +76,7 @@ export const askCluster = (input: AskInput): Promise<Asked> => {
     source:
       input.to === undefined
         ? source
-        : withStoredCalls(source, { step: input.step ?? 'upgrade', to: input.to }),
+        : withStoredCalls(source, { step: input.step ?? 'upgrade', to: input.to, accepted: input.accepted }),
     onProgress: (progress) =>
       'judged' in progress
         ? input.onAnswer?.(progress.judged, progress.leftMs)

@@ -1,5 +1,5 @@
 import { errorRecord, facts } from '@restate-preflight/core'
-import { lifecycleOf } from '@restate-preflight/core/host'
+import { delayedSends, lifecycleOf } from '@restate-preflight/core/host'
 import type { ReplicaView } from '@restate-preflight/core/model'
 import {
   clusterBuilder,
@@ -10,7 +10,7 @@ import {
 } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { answerFor } from '../../test/answers.ts'
-import { beforeUpgrade, withVersions } from '../../test/upgrades.ts'
+import { beforeUpgrade, withDelayedSends, withVersions } from '../../test/upgrades.ts'
 import { type Judged, noDetails, type Question } from '../question/question.ts'
 import { rules } from './rules.ts'
 import type { Asking } from '../question/situation.ts'
@@ -171,6 +171,8 @@ type Row = readonly [
   asking?: Partial<Asking>,
 ]
 
+const upgrade: Question = { ...stop(1), step: 'upgrade', to: '1.8.1' }
+
 const table: readonly Row[] = [
   ['node-may-not-start-again', 'no', clusterBuilder().lose(facts.logs), stop(1), { danger: objection('no') }],
   ['metadata-unread', 'unknown', clusterBuilder().lose(facts.logs), stop(1)],
@@ -182,6 +184,7 @@ const table: readonly Row[] = [
     beforeUpgrade({ largest: 9e6 }),
     { ...pause(1), step: 'upgrade', to: '1.8.1' },
   ],
+  ['delayed-sends', 'no', withDelayedSends(), upgrade],
   ['node-would-exit', 'no', disabled(), pause(1)],
   ['no-node-left', 'no', clusterBuilder(), remove(1, 2, 3)],
   ['too-few-nodes-left', 'no', clusterBuilder(), remove(1, 2)],
@@ -293,12 +296,8 @@ const table: readonly Row[] = [
     after(clusterBuilder()),
   ],
   ['placement-moving', 'not-now', clusterBuilder(), stop(1), after(onlyReplica())],
-  [
-    'calls-unread',
-    'unknown',
-    withVersions('1.7.12').lose(facts.deployments),
-    { ...stop(1), step: 'upgrade', to: '1.8.1' },
-  ],
+  ['calls-unread', 'unknown', withVersions('1.7.12').lose(facts.deployments), upgrade],
+  ['sends-unread', 'unknown', beforeUpgrade().lose(delayedSends), upgrade],
   ['nothing-left-on-node', 'yes', withSpare(), remove(4)],
   ['pause-accepted', 'yes', clusterBuilder({ nodes: 1 }), pause(1)],
   ['others-take-over', 'yes', claimed('follower'), stop(1), after(claimed('follower'), 4_500)],

@@ -13,6 +13,7 @@ import type { Modelled, NodeSituation } from '../question/situation.ts'
 import { judgeSnapshotsAhead } from './snapshots-ahead.ts'
 import * as steadiness from './steadiness.ts'
 import * as stopping from './stopping.ts'
+import { judgeDelayedSends, judgeUnreadSends } from '../upgrade/delayed-sends.ts'
 import { migrationTooLong } from '../upgrade/migration.ts'
 import { withUpgradeNotes } from '../upgrade/notes.ts'
 import { callsUnread, versionUnsupported } from '../upgrade/refusals.ts'
@@ -136,6 +137,7 @@ export const rules: readonly NodeRule<NodeSituation>[] = [
     { name: 'version-unsupported', judge: versionUnsupported },
     { name: 'version-unknown', judge: versionUnknown },
     { name: 'migration-too-long', judge: migrationTooLong },
+    { name: 'delayed-sends', judge: judgeDelayedSends },
     { name: 'node-would-exit', judge: nodeWouldExit },
     { name: 'no-node-left', judge: removal.noNodeLeft },
     { name: 'too-few-nodes-left', judge: removal.tooFewNodesLeft },
@@ -175,6 +177,7 @@ export const rules: readonly NodeRule<NodeSituation>[] = [
     { name: 'placement-moving', judge: steadiness.placementMoving },
     // After the rules about leaders, because calls cannot be read while a partition has none.
     { name: 'calls-unread', judge: callsUnread },
+    { name: 'sends-unread', judge: judgeUnreadSends },
     ...namingFreeKubeNode([
       { name: 'nothing-left-on-node', judge: removal.nothingLeftOnNode },
       { name: 'pause-accepted', judge: withUpgradeNotes(pauseAccepted) },

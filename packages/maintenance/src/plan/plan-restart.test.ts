@@ -1,8 +1,9 @@
 import { defineCheck, facts } from '@restate-preflight/core'
+import { delayedSends } from '@restate-preflight/core/host'
 import { testClock } from '@restate-preflight/engine/test/runs'
 import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
-import { withVersions } from '../../test/upgrades.ts'
+import { withDelayedSends, withVersions } from '../../test/upgrades.ts'
 import { type PlanInput, planRestart } from './plan-restart.ts'
 
 const planOf = async (builder: ClusterBuilder, input: Partial<PlanInput> = {}) => {
@@ -16,6 +17,19 @@ const planOf = async (builder: ClusterBuilder, input: Partial<PlanInput> = {}) =
   })
   return report
 }
+
+it('refuses an upgrade that delayed sends can crash, until they are accepted', async () => {
+  const clusters = [withDelayedSends(), withVersions('1.7.12').lose(delayedSends)]
+  const plans = (accepted: readonly string[]) =>
+    Promise.all(clusters.map((own) => planOf(own, { to: '1.8.2', accepted })))
+  const advice = expect.arrayContaining([
+    { text: 'To go ahead anyway, add --accept delayed-sends' },
+  ]) as unknown
+  expect(await plans([])).toMatchObject(
+    [5, 3].map((exitCode) => ({ exitCode, nodes: [], nextSteps: advice })),
+  )
+  expect(await plans(['delayed-sends'])).toMatchObject([{ exitCode: 0 }, { exitCode: 0 }])
+})
 
 it('suggests commands for the version of an upgrade', async () => {
   const { nextSteps } = await planOf(clusterBuilder({ version: '1.7.12' }), { to: '1.8.1' })

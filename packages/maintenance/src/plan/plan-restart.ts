@@ -5,11 +5,12 @@ import { findBanHistory } from '@restate-preflight/engine/parts'
 import { type Asked, askCluster, type AskInput } from '../can-i/ask.ts'
 import type { PlanReport } from './plan-report.ts'
 import { customCheckRefuses, judgeNodeStep } from '../can-i/custom-checks.ts'
-import type { Judged, Question } from '../question/question.ts'
+import { type Judged, type Question, unlessAccepted } from '../question/question.ts'
 import { finishSteps } from '../can-i/rules.ts'
 import { findOpenDoubt, type Modelled } from '../question/situation.ts'
 import { nodeWouldExit } from '../can-i/would-exit.ts'
 import { type PlannedNode, planQuestion, restartOrder } from './rolling-plan.ts'
+import { judgeDelayedSends, judgeUnreadSends } from '../upgrade/delayed-sends.ts'
 import { migrationTooLong } from '../upgrade/migration.ts'
 import { changeNotes, upgradeNotes } from '../upgrade/notes.ts'
 import { isLeftFor } from '../upgrade/path.ts'
@@ -60,6 +61,7 @@ const buildPlanReport = (asked: Asked, { tool, checks }: PlanInput): PlanReport 
     exitingNode(situation) ??
     versionUnsupported(situation) ??
     migrationTooLong(situation) ??
+    unlessAccepted(judgeDelayedSends(situation), question) ??
     forbiddenNode(checks, situation)
   if (refusal !== null)
     return {
@@ -71,7 +73,7 @@ const buildPlanReport = (asked: Asked, { tool, checks }: PlanInput): PlanReport 
     }
   const nodes = nodesLeft(snapshot, to)
   if (nodes.length === 0) return { ...base, stoppedBy: null, exitCode: exitCodes.passed }
-  const doubt = findOpenDoubt(situation)
+  const doubt = findOpenDoubt(situation) ?? judgeUnreadSends(situation)
   if (doubt !== null)
     return {
       ...base,
@@ -94,8 +96,7 @@ const buildPlanReport = (asked: Asked, { tool, checks }: PlanInput): PlanReport 
 const exitingNode = (situation: Modelled): Judged | null => {
   const { snapshot, question } = situation
   const nodes = new Set(nodesLeft(snapshot, question.to).map(({ plainId }) => plainId))
-  const refusal = nodeWouldExit({ ...situation, question: { ...question, nodes } })
-  return refusal?.consequences?.every((one) => question.accepted?.includes(one)) === true ? null : refusal
+  return unlessAccepted(nodeWouldExit({ ...situation, question: { ...question, nodes } }), question)
 }
 
 /** A custom check that forbids a later node would stop the plan halfway. */

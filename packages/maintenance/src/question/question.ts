@@ -60,6 +60,8 @@ export interface Judged extends Pick<
 > {
   /** Set if another read after this many milliseconds may give a better answer, even without `--wait`. */
   readonly recheckMs?: number | undefined
+  /** Whether waiting cannot change the answer, so that `--wait` ends at once. Default false. */
+  readonly isFinal?: boolean
 }
 
 /** How to override a refusal, if that is possible. */
@@ -67,6 +69,12 @@ export const stepToAccept = ({ consequences }: Judged, { accepted = [] }: Questi
   consequences === undefined
     ? []
     : [{ text: `To go ahead anyway, add --accept ${[...new Set([...accepted, ...consequences])].join()}` }]
+
+/** Null if the operator has accepted the consequences of this refusal. */
+export const unlessAccepted = (
+  refusal: Judged | null,
+  { accepted = [] }: Pick<Question, 'accepted'>,
+): Judged | null => (refusal?.consequences?.every((one) => accepted.includes(one)) === true ? null : refusal)
 
 /** An answer without details. */
 export const noDetails = {

@@ -36,7 +36,7 @@ export const slowMigration = (situation: Modelled): Ahead | null => {
     .find((found) => found !== null)
   if (migration === undefined) return null
   const ms = estimateMs(situation, migration)
-  return (ms === null ? hasMigrated(situation, migration) : ms < noticeableMs) ? null : migration
+  return (ms === null ? hasMigrated(parts.views, migration) : ms < noticeableMs) ? null : migration
 }
 
 /** How many calls the upgrade migrates, and how long partitions pause for it. */
@@ -48,7 +48,7 @@ export const migrationNotes = (situation: Modelled, to: string): readonly string
   const rate = `${elapsed(msPer100000Calls)} per 100,000 calls, as measured on 2 cores`
   const calls = factOf(situation.snapshot, storedCalls)
   if (calls.status === 'unavailable')
-    return hasMigrated(situation, migration)
+    return hasMigrated(situation.parts.views, migration)
       ? []
       : [`${what} Expect ${rate}. The calls could not be counted: ${whyUncounted(calls.error)}.`]
   const { total, largest } = calls.value.unmigrated
@@ -100,7 +100,8 @@ const estimateMs = ({ snapshot }: Modelled, { msPer100000Calls }: Migration): nu
 
 const estimateText = (ms: number): string => (ms < noticeableMs ? 'under 1 s' : `about ${elapsed(ms)}`)
 
-const hasMigrated = ({ parts: { views } }: Modelled, { feature }: Migration): boolean => {
+/** Whether these views show that all partitions have run a migration. */
+export const hasMigrated = (views: Modelled['parts']['views'], { feature }: Migration): boolean => {
   const replicas = [...views.values()].flatMap(({ nodes }) =>
     nodes.flatMap((node) => (node.state === 'alive' ? node.partitions : [])),
   )

@@ -7,7 +7,7 @@ import {
   versionsInUse,
 } from '@restate-preflight/core'
 import { isBefore, minorOf, releasesOfMinor } from '@restate-preflight/core/helpers'
-import { type Release, releasesBetween, toAction } from '@restate-preflight/core/host'
+import { type Release, releasesBetween, splitHotfix, toAction } from '@restate-preflight/core/host'
 import type { NodesConfiguration, RegisteredNode } from '@restate-preflight/core/model'
 import { parse } from 'semver'
 import { type Judged, noDetails } from '../question/question.ts'
@@ -152,7 +152,12 @@ const nextAfter = (from: string | null): string => {
   return (known.findLast(({ isTested }) => isTested) ?? known.at(-1))?.version ?? `${minor}.0`
 }
 
-const isNewer = (version: string | null, other: string): boolean => parse(version)?.compare(other) === 1
+const isNewer = (version: string | null, other: string): boolean => {
+  if (version === null) return false
+  const [[own, ownHotfix], [theirs, theirHotfix]] = [splitHotfix(version), splitHotfix(other)]
+  const order = parse(own)?.compare(theirs)
+  return order === 1 || (order === 0 && ownHotfix > theirHotfix)
+}
 
 /** Null if a node does not report its version. */
 const oldestOf = (nodes: readonly RegisteredNode[]): string | null =>

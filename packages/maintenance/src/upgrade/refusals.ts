@@ -10,11 +10,10 @@ export const versionUnsupported = (situation: VersionSituation): Judged | null =
   const { parts, snapshot, question } = situation
   const { to, nodes } = question
   if (to === undefined) return null
-  const [first, ...others] = [
-    pathRefusal(parts, nodes, to),
-    rejectionRefusal(snapshot, to),
-    endedCallsRefusal(snapshot, to),
-  ].filter((refusal) => refusal !== null)
+  const ofPath = pathRefusal(parts, nodes, to)
+  const [first, ...others] = [ofPath, rejectionRefusal(snapshot, to), endedCallsRefusal(snapshot, to)].filter(
+    (refusal) => refusal !== null,
+  )
   if (first === undefined) return null
   const all = [first, ...others]
   return {
@@ -23,6 +22,8 @@ export const versionUnsupported = (situation: VersionSituation): Judged | null =
     because: first.because,
     blockers: all.map(({ because }) => ({ subsystem: 'versions', reason: because, count: 1, examples: [] })),
     nextSteps: all.flatMap(({ nextSteps }) => nextSteps),
+    // Calls can end and services can be registered meanwhile.
+    isFinal: ofPath !== null,
   }
 }
 

@@ -51,6 +51,9 @@ describe('the way to a version', () => {
     ['1.7.2', '1.7.12'],
     ['1.7.3', '1.8.1'],
     ['1.8.0', '1.8.1'],
+    ['1.8.1', '1.8.1-hotfix.2'],
+    ['1.8.1-hotfix.2', '1.8.1-hotfix.10'],
+    ['1.8.1-hotfix.2', '1.8.2'],
   ])('from %s to %s is free', (from, to) => {
     expect(ask(withVersions(from), to).answer).toBe('yes')
   })
@@ -67,6 +70,14 @@ describe('the way to a version', () => {
     expect(ask(withVersions('1.7.12', '1.8.1'), '1.7.13').because).toBe(
       'n2 (N2) already runs 1.8.1, which is newer than 1.7.13',
     )
+  })
+
+  it.each([
+    ['1.8.1-hotfix.2', '1.8.1'],
+    ['1.8.1-hotfix.10', '1.8.1-hotfix.2'],
+    ['1.8.1-hotfix.2', '1.8.1-rc.1'],
+  ])('does not lead from %s to %s, however long one waits', (from, to) => {
+    expect(ask(withVersions(from), to)).toMatchObject({ answer: 'no', isFinal: true })
   })
 
   it('is complete on a node with a hotfix of the version, unless that hotfix is wanted', () => {

@@ -3,6 +3,7 @@ import { lifecycleOf, partsOf } from '@restate-preflight/core/host'
 import type { SnapshotSource } from '@restate-preflight/engine'
 import { everyRunReads, fullRequest } from '@restate-preflight/engine/parts'
 import type { Judged, Question } from '../question/question.ts'
+import { judgeDelayedSends, judgeUnreadSends } from './delayed-sends.ts'
 import { versionUnknown } from './path.ts'
 import { callsUnread, versionUnsupported } from './refusals.ts'
 import { withStoredCalls } from './with-stored-calls.ts'
@@ -33,7 +34,13 @@ export const judgeVersionChange = async (
       nextSteps: [],
     }
   const situation = { parts, snapshot, question }
-  return versionUnsupported(situation) ?? versionUnknown(situation) ?? callsUnread(situation)
+  return (
+    versionUnsupported(situation) ??
+    versionUnknown(situation) ??
+    judgeDelayedSends(situation) ??
+    callsUnread(situation) ??
+    judgeUnreadSends(situation)
+  )
 }
 
 const request = fullRequest([...everyRunReads, facts.adminApi, facts.deployments, facts.services])

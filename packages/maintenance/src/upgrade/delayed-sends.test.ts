@@ -1,0 +1,83 @@
+import { facts } from '@restate-preflight/core'
+import { releases } from '@restate-preflight/core/helpers'
+import { delayedSends } from '@restate-preflight/core/host'
+import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { describe, expect, it } from 'vitest'
+import { answerFor } from '../../test/answers.ts'
+import { withVersions } from '../../test/upgrades.ts'
+import { findCrashingMigration } from './delayed-sends.ts'
+import { withStoredCalls } from './with-stored-calls.ts'
+
+const senders = [
+  { sender: 'Cart', service: 'Mail', handler: 'remind', count: 12, newestSeconds: 3 },
+  { sender: null, service: 'Report', handler: 'run', count: 1, newestSeconds: 7_200 },
+]
+const sending = (builder = withVersions('1.7.12')) => builder.set(delayedSends, senders)
+const unread = () => withVersions('1.7.12').lose(delayedSends, undefined, 'RP4022')
+
+const ask = (builder: ClusterBuilder, to: string, ...accepted: string[]) =>
+  answerFor(builder, { step: 'upgrade', nodes: new Set([1]), to, accepted })
+
+describe('delayed sends', () => {
+  it.each(['1.8.0', '1.8.1', '1.8.1-hotfix.2', '1.8.2', '1.8.99'])('forbid the migration to %s', (to) => {
+    const { answer, rule, because, nextSteps } = ask(sending(), to)
+    expect([answer, rule]).toEqual(['no', 'delayed-sends'])
+    expect(because).toMatch(
+      /12 delayed sends from Cart to Mail\/remind .* 1 delayed send from clients of the ingress to Report\/run/,
+    )
+    expect(nextSteps.map(({ text }) => text).join()).toMatch(
+      /keep these senders from .* add --accept delayed-sends$/,
+    )
+  })
+
+  it('forbid a later node too, whose partitions have yet to migrate', () => {
+    expect(ask(sending(withVersions('1.7.12', '1.8.2')), '1.8.2').answer).toBe('no')
+  })
+
+  it('leave the answer unknown if they cannot be read', () => {
+    expect(ask(unread(), '1.8.2')).toMatchObject({
+      answer: 'unknown',
+      rule: 'sends-unread',
+      consequences: ['delayed-sends'],
+    })
+  })
+
+  it.each([sending, unread])('can be accepted (%#)', (cluster) => {
+    const { answer, notes } = ask(cluster(), '1.8.2', 'delayed-sends')
+    expect([answer, notes[0]]).toEqual(['yes', expect.stringMatching(/^Accepted: a delayed send/)])
+  })
+
+  it.each([
+    ['there are none', withVersions('1.7.12'), '1.8.2'],
+    ['the upgrade migrates nothing', sending(), '1.7.14'],
+    ['the nodes already run 1.8', sending(withVersions('1.8.1')), '1.8.2'],
+    ['the partitions have migrated on 1.7', sending(clusterBuilder({ version: '1.7.12' })), '1.8.2'],
+  ])('are no obstacle if %s', (_, cluster, to) => {
+    expect(ask(cluster, to).answer).toBe('yes')
+  })
+
+  it('are no obstacle on the way to a release with the fix', () => {
+    const fixed = { version: '1.8.99', source: '', fixesDelayedSends: true } as const
+    expect([releases, [...releases, fixed]].map((rows) => findCrashingMigration(rows)?.feature)).toEqual([
+      'vqueues',
+      undefined,
+    ])
+  })
+
+  it.each([
+    ['once for several reads', withVersions('1.7.12'), [], 1],
+    ['again after a failure', unread(), [], 3],
+    ['not at all if they are accepted', withVersions('1.7.12'), ['delayed-sends'], 0],
+    ['not at all without an Admin API', withVersions('1.7.12').lose(facts.adminApi), [], 0],
+  ])('are read %s', async (_, cluster, accepted, expected) => {
+    let scans = 0
+    const collect = async ({ needs }: { readonly needs: ReadonlySet<string> }) => {
+      scans += Number(needs.has(delayedSends.id))
+      return cluster.build()
+    }
+    const source = withStoredCalls({ live: true, collect }, { step: 'stop', to: '1.8.2', accepted })
+    for (let read = 0; read < 3; read++)
+      await source.collect({ needs: new Set(), signal: new AbortController().signal })
+    expect(scans).toBe(expected)
+  })
+})
