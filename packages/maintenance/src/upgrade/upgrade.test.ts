@@ -1,7 +1,7 @@
-import { facts, type FactValue } from '@restate-preflight/core'
+import { facts } from '@restate-preflight/core'
 import { storedCalls } from '@restate-preflight/core/host'
 import type { NodeSettings } from '@restate-preflight/core/model'
-import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { clusterBuilder, type ClusterBuilder, deployment } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { answerFor, applyRule } from '../../test/answers.ts'
 import { changeNodes } from '../../test/changes.ts'
@@ -302,7 +302,7 @@ it('lets a node restart although its version is too old to judge an upgrade', ()
 })
 
 it('only doubts a deployment with an old protocol until its calls are counted', () => {
-  const deployments = [{ id: 'dp_1', minProtocol: 1 }] as unknown as FactValue<typeof facts.deployments>
+  const deployments = [deployment({ minProtocol: 1 })]
   const question = { step: 'upgrade', nodes: new Set([1]), to: '1.8.1' } as const
   const judge = (builder: ClusterBuilder) =>
     applyRule('calls-unread', builder.set(facts.deployments, deployments), question)
