@@ -18,7 +18,7 @@ export const futureMessages = {
     summary: 'The clock of a node was ahead, and holds up calls to {services}',
     details:
       '{calls} created up to {left} in the future. Restate does not run a call before that time, and a resume does not change it.',
-    impact: '{waiting} until {due} at the latest.{keys}',
+    impact: '{waiting} until {due} at the latest{keys}.',
     fix: ['The calls and their keys go on by themselves at {due}.', correctClock],
   },
 } as const
@@ -58,7 +58,7 @@ export const reportFutureCalls = (
       keys:
         holders.length === 0
           ? ''
-          : ` ${callsThat(countOf(holders), 'holds its key', 'hold their keys')}, so new calls to these keys wait too.`,
+          : `. ${callsThat(countOf(holders), 'holds its key', 'hold their keys')}, so new calls to these keys wait too`,
     },
     {
       key: 'clock',
