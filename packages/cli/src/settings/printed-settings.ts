@@ -121,7 +121,8 @@ export const withoutSecrets = (name: string, value: unknown): unknown => {
     return Object.fromEntries(Object.keys(value).map((header) => [header, '***']))
   if (name === 'options') return maskData(value)
   if (typeof value !== 'string') return value
-  if (isSecretName(name)) return '***'
+  // By mistake, the setting for the file of a token can hold the token.
+  if (isSecretName(name.replace(/File$/, ''))) return '***'
   return value.includes('://') || name === 'adminUrl' || name === 'proxy' ? withoutCredentials(value) : value
 }
 
