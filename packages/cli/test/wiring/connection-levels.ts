@@ -129,8 +129,7 @@ export const connectionCases: Cases = {
     for (const token of ['right', 'wrong']) writeFileSync(token, token)
     return {
       ...withCluster({ adminUrl, adminTokenFile: 'right' }, { adminTokenFile: 'wrong' }),
-      // The name of the setting looks like that of a secret.
-      printed: ['***', '***'],
+      printed: [resolve('right'), resolve('wrong')],
       observe: exitCode,
       observed: [0, 3],
     }
