@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { resolveSettings, type SettingFlags } from '@restate-preflight/config'
 import { preflight } from '@restate-preflight/core'
-import { restate } from '@restate-preflight/core/helpers'
+import { killAndRestart, restate } from '@restate-preflight/core/helpers'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { completeCommand } from '../src/advice/same-cluster.ts'
 import { tokenSourceOf, tokenVariables } from '../src/connect/admin-token.ts'
@@ -221,6 +221,26 @@ describe('the profiles of CLI 1.8.2', () => {
       `RESTATE_ADMIN_URL=${prodUrl} restate -e prod whoami`,
       `restate-preflight calls --admin-url ${prodUrl} --environment prod | RESTATE_ADMIN_URL=${prodUrl} xargs -n1 restate -e prod invocations kill`,
     ])
+  })
+
+  it('are selected in both halves of a restart, which leaves out a call that has ended', () => {
+    const shell = withCli(shellWith({ RESTATE_PROFILE: 'prod' }), '1.8.2')
+    const to = { flags: {}, adminUrl: prodUrl, token: () => tokenSourceOf({ adminUrl: prodUrl }, shell) }
+    const command = completeCommand(killAndRestart({ ids: ['inv_open', 'inv_ended', 'inv_last'] }), to)
+    const script = '#!/bin/sh\necho "$@"\n[ "$6" != inv_ended ]\n'
+    const folder = mkdtempSync(join(shell.cwd, 'bin-'))
+    writeFileSync(join(folder, 'restate'), script, { mode: 0o755 })
+    const env = { PATH: `${folder}:${process.env['PATH']}` }
+    const printed = execFileSync('sh', ['-c', `${command} || :`], { env, encoding: 'utf8' })
+    expect(printed.trim().split('\n')).toEqual(
+      [
+        'kill inv_open',
+        'restart-as-new inv_open',
+        'kill inv_ended',
+        'kill inv_last',
+        'restart-as-new inv_last',
+      ].map((words) => `-e prod -y invocations ${words}`),
+    )
   })
 
   it('are not selected in a printed command if the token is from a .env file', () => {

@@ -25,9 +25,13 @@ export const changeCalls = (change: CallChange, calls: CallSelection | ListedCal
  */
 export const killAndRestart = (calls: CallSelection): Command => ({
   program: 'xargs',
-  args: ['-rn1', 'sh', '-c', '$0 -y invocations kill $1 && $0 -y invocations restart-as-new $1', 'restate'],
-  input: listCalls(calls),
+  args: ['-rI', 'CALL', 'sh', '-c', restartScript, 'CALL', 'restate', '-y', 'invocations'],
+  // `-I` takes whole lines.
+  input: 'ids' in calls ? { program: 'printf', args: [String.raw`%s\n`, ...calls.ids] } : listCalls(calls),
 })
+
+/** It gets Restate's CLI as its arguments, so that a report can add flags to that. */
+const restartScript = '"$@" kill $0 && "$@" restart-as-new $0'
 
 /** The command that prints the IDs of the open calls that these calls have made or sent. */
 export const listChildCalls = (calls: CallSelection): Command => {

@@ -204,7 +204,7 @@ checkTester(callsSucceed, {
             'restate -y invocations resume --deployment latest inv_1',
             'restate-preflight calls Cart/add --failing --ids',
             'restate -y invocations resume inv_1',
-            "echo inv_1 | xargs -rn1 sh -c '$0 -y invocations kill $1 && $0 -y invocations restart-as-new $1' restate",
+            `printf '%s\\n' inv_1 | xargs -rI CALL sh -c '"$@" kill $0 && "$@" restart-as-new $0' CALL restate -y invocations`,
             'restate -y invocations kill inv_1',
           ],
         },
