@@ -37,6 +37,11 @@ export const leadersSpread = defineCheck({
   run(context) {
     const { facts, available, report } = context
     const workers = activeWorkers(facts.configuration)
+    const { defersHandover } = findControllerPatience(facts.configuration, available('settings'))
+    const idents = available('idents')
+    const newcomers = workers.filter(
+      (id) => (idents.get(nodeKey(id))?.ageSeconds ?? Infinity) < handoverSeconds,
+    )
     const epochs = [...allEpochs(context)].flatMap(([id, epoch]) => (epoch === null ? [] : [{ id, epoch }]))
     const byLeader = Map.groupBy(epochs, ({ epoch }) => epoch.leader?.nodeId.id)
     const led = (worker: number) => byLeader.get(worker) ?? []
@@ -47,14 +52,7 @@ export const leadersSpread = defineCheck({
     const replicas = led(busiest).flatMap(({ epoch }) => (isFree(epoch) ? epoch.current.replicaSet : []))
     // Its leaders were pinned there, or have no other replica.
     if (!workers.some((worker) => worker !== busiest && replicas.includes(worker))) return
-    const isNew = (worker: number): boolean =>
-      worker !== busiest &&
-      (available('idents').get(nodeKey(worker))?.ageSeconds ?? Infinity) < handoverSeconds
-    if (
-      findControllerPatience(facts.configuration, available('settings')).defersHandover &&
-      replicas.some(isNew)
-    )
-      return
+    if (defersHandover && replicas.some((worker) => worker !== busiest && newcomers.includes(worker))) return
     report('many-leaders', {
       node: nodeKey(busiest),
       count: led(busiest).length,
