@@ -14,10 +14,11 @@ import { job, jobWithoutRun, retries } from './jobs.ts'
 const orders = (approval: 'shared' | 'exclusive', inactivityTimeout: number) => {
   const approve = async (context: Pick<ObjectContext, 'get' | 'resolveAwakeable'>): Promise<void> =>
     context.resolveAwakeable((await context.get<string>('approval')) ?? '', true)
-  const request = async (context: ObjectContext): Promise<void> => {
+  const request = async (context: ObjectContext, how?: 'by-hand'): Promise<void> => {
     const { id, promise } = context.awakeable()
     context.set('approval', id)
-    context.objectSendClient<{ approve: () => Promise<void> }>({ name: 'Order' }, context.key).approve()
+    if (how !== 'by-hand')
+      context.objectSendClient<{ approve: () => Promise<void> }>({ name: 'Order' }, context.key).approve()
     await context.run('notify', () => delay(300))
     await promise
   }
@@ -147,6 +148,42 @@ describe.each([defaultVersion, '1.7.12'] as const)('on Restate %s', (version) =>
       stdout: '',
       stderr: expect.stringContaining('No open call matches'),
     })
+  })
+
+  it('cancels the calls that wait since before the release that has locked out their approvals', async () => {
+    const { deploy, developer, until, judged, running } = await startOwnServer({}, version)
+    const sendAll = (round: number, handler: string, input?: string) =>
+      Promise.all(
+        Array.from({ length: 16 }, (_, key) => developer.send(`Order/${round}-${key}/${handler}`, { input })),
+      )
+    await deploy(orders('shared', 8_000))
+    for (let round = 1; round <= 4; round++) {
+      await sendAll(round, 'request')
+      await until(32 * round, "status = 'completed'")
+    }
+    const waiting = (await sendAll(0, 'request', 'by-hand')).toSorted()
+    await until(
+      16,
+      `${ids(waiting)} AND pinned_deployment_id IS NOT NULL AND modified_at < now() - INTERVAL '1 second'`,
+    )
+    await developer.register(running.use(await serveServices([orders('exclusive', 8_000)])), {
+      breaking: true,
+    })
+    await sendAll(0, 'approve')
+    await until(16, "status = 'suspended' AND modified_at < now() - INTERVAL '12 seconds'")
+
+    const report = await judged()
+    expect(report.findings[0]?.details).toMatch(
+      /^The call inv_\w+ of Order\/request holds the key "0-\d+", and waits for an awakeable/,
+    )
+    const command = commandFor(report, 'Order', /^If the 16 calls that hang can never end/) ?? ''
+    expect(await listSelected(command)).toEqual(waiting)
+    await followAdvice({ actions: [{ text: '', command }] })
+    await until(16, `${ids(waiting)} AND completion_failure = '[409] Cancelled'`)
+    await until(
+      16,
+      "target_handler_name = 'approve' AND target_service_key LIKE '0-%' AND completion_result = 'success'",
+    )
   })
 
   it('selects the calls that held the slots after their suspension', async () => {

@@ -147,7 +147,7 @@ const sendAll = async (client: AdminClient, services: number): Promise<void> => 
   const open = await query<{ id: string }>(listingQuery({ places: [{ service: 'Open' }] }, true))
   const largestBatch = open.slice(0, 500).map(({ id }) => id)
   for (const lookUp of [callsWithoutSteps, describedCalls]) await lookUp(largestBatch, query)
-  await callsIdleSince({ sinceMs: Date.now(), countedMs: Date.now() }, largestBatch, query)
+  await callsIdleSince(Date.now(), largestBatch, query)
   for (const sql of [
     ...[sample, undefined].flatMap((own) => [
       queries.stalled(true, own),

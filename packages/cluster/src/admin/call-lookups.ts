@@ -28,18 +28,14 @@ const harmlessEntries = [
   'Notification: GetLazyStateKeys',
 ]
 
-/**
- * Those of the calls that were idle since `sinceMs` when a report counted them at `countedMs`, and still are. A report goes by
- * `modified_at`, which a command renews, but not a result that arrives while the call runs.
- */
+/** Those of the calls whose journals have not grown after this time, in milliseconds since the epoch. */
 export const callsIdleSince = async (
-  { sinceMs, countedMs }: { readonly sinceMs: number; readonly countedMs: number },
+  ms: number,
   ids: readonly string[],
   query: Query,
 ): Promise<readonly string[]> => {
   const rows = await query<{ readonly id: string }>(`-- restate-preflight: idle
-    SELECT id FROM sys_journal WHERE id IN (${listOf(ids)}) GROUP BY 1
-    HAVING bool_and(CAST(appended_at AS BIGINT) <= CASE WHEN entry_type LIKE 'Command%' THEN ${sinceMs} ELSE ${countedMs} END)`)
+    SELECT id FROM sys_journal WHERE id IN (${listOf(ids)}) GROUP BY 1 HAVING max(CAST(appended_at AS BIGINT)) <= ${ms}`)
   return rows.map(({ id }) => id)
 }
 

@@ -54,8 +54,7 @@ export const openCallReader = async (
         selection.withoutSteps === true ? new Set(await inBatches(ids, callsWithoutSteps)) : undefined
       const sinceMs = selection.idleSince === undefined ? Infinity : Date.parse(selection.idleSince)
       const suspended = rows.filter(({ changed }) => changed > sinceMs).map(({ id }) => id)
-      const times = { sinceMs, countedMs: Date.parse(selection.asOf ?? '') }
-      const idle = new Set(await inBatches(suspended, (batch) => callsIdleSince(times, batch, query)))
+      const idle = new Set(await inBatches(suspended, (batch) => callsIdleSince(sinceMs, batch, query)))
       const calls = rows
         .filter(({ id, changed }) => changed <= sinceMs || idle.has(id))
         .filter(({ id }) => (deadlocked?.has(id) ?? true) && (safe?.has(id) ?? true))

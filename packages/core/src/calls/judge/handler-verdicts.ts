@@ -23,6 +23,8 @@ export interface HandlerVerdict extends CallVerdict, HandlerCalls {
   readonly inherited: readonly CallGroup[]
   /** The open calls that are not going to end, also those of earlier releases. */
   readonly hanging: readonly CallGroup[]
+  /** Each group of the handler with the times that Restate stores, and what the judge has made of it. Commands select by the stored times. */
+  readonly stored: ReadonlyMap<CallGroup, CallGroup | undefined>
 }
 
 /** Judges each handler with calls. With `tested`, the verdicts are about that code, and otherwise about what callers experience. */
@@ -96,9 +98,10 @@ export const handlerVerdicts = (
     if (tested?.has(service) === false) return []
     const release = releaseOf(service)
     const { releaseSeconds } = release
+    const dated = new Map(groups.map((group) => [group, attribute(group, release)]))
     const judge = judging(
       service,
-      groups.flatMap((group) => attribute(group, release)),
+      [...dated.values()].filter((group) => group !== undefined),
       releaseSeconds,
     )
     const judgeWithoutRelease = judging(service, groups, Infinity)
@@ -111,6 +114,7 @@ export const handlerVerdicts = (
         service,
         handler,
         inherited,
+        stored: new Map(own.map((group) => [group, dated.get(group)])),
         ...withLeftovers(judge(handler), own, tested !== undefined),
       }
       const isQueued = verdict.rule === 'inherited-queue'
@@ -136,7 +140,7 @@ const withLeftovers = (
   verdict: HandlerCalls & CallVerdict,
   all: readonly CallGroup[],
   isTested: boolean,
-): Omit<HandlerVerdict, 'service' | 'handler' | 'inherited'> => {
+): Omit<HandlerVerdict, 'service' | 'handler' | 'inherited' | 'stored'> => {
   const { trouble, doubt } = verdict
   if (!worksOffQueue(all, verdict)) {
     const hanging = findHangs(verdict)
@@ -175,7 +179,7 @@ const isInherited = (group: CallGroup, release: Release): boolean =>
   !failsInPlace(group, release)
 
 /** Dates calls before or after the release, by the code that they say something about. */
-const attribute = (group: CallGroup, release: Release): CallGroup | [] => {
+const attribute = (group: CallGroup, release: Release): CallGroup | undefined => {
   const { releaseSeconds, isOwn } = release
   const [started, changed] = [startedAgo(group), changedAgo(group)]
   if (failsInPlace(group, release))
@@ -186,5 +190,5 @@ const attribute = (group: CallGroup, release: Release): CallGroup | [] => {
   if (changed.newest > releaseSeconds || (isOwn(group) && !isInherited(group, release))) return group
   // A call that ends on earlier code after the release shows only how that code did.
   const ages: Ages = [started.oldest, Math.max(started.newest, releaseSeconds + 0.001)]
-  return started.oldest > releaseSeconds ? { ...group, started: ages, changed: ages } : []
+  return started.oldest > releaseSeconds ? { ...group, started: ages, changed: ages } : undefined
 }

@@ -59,15 +59,22 @@ export interface SelectedHangs {
 
 /**
  * The hanging calls that their time without progress tells apart from all others; undefined if there are none. A group spans a range of
- * times, so the newest can overlap with calls that do not hang yet, and is then left out.
+ * times, so the newest can overlap with calls that do not hang yet, and is then left out. The judge dates a call of an earlier release by
+ * its start, but a command can only see the time that Restate stores.
  */
-export const selectHangs = (hanging: readonly CallGroup[], judged: Judged): SelectedHangs | undefined => {
+export const selectHangs = (
+  hanging: readonly CallGroup[],
+  judged: Judged & { readonly stored: ReadonlyMap<CallGroup, CallGroup | undefined> },
+): SelectedHangs | undefined => {
   const hasStarted = (group: CallGroup): boolean => isOpen(group) && !isQueued(group)
   const older = hanging.filter((group) => isQueued(group) || changedAgo(group).newest >= hangSeconds(judged))
   for (const groups of [hanging, older]) {
-    const started = groups.filter(hasStarted)
+    const chosen = new Set<CallGroup | undefined>(groups)
+    const { started = [], others = [] } = Object.groupBy(
+      [...judged.stored.keys()].filter(hasStarted),
+      (group) => (chosen.has(judged.stored.get(group)) ? 'started' : 'others'),
+    )
     const idleSeconds = changedAgo(...started).newest
-    const others = judged.groups.filter((group) => hasStarted(group) && !groups.includes(group))
     if (started.length > 0 && changedAgo(...others).oldest < idleSeconds)
       return { groups, calls: countOf(started), idleSeconds }
   }
