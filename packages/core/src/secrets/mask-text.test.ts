@@ -179,6 +179,8 @@ describe('maskText', () => {
       'token',
       'pwd:"',
       'tokenA=[',
+      '=s3://Cookie',
+      '/token=a',
       '<token>',
       '--token ',
       'cookie: a=',

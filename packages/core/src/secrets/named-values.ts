@@ -165,14 +165,10 @@ const readSecret = (text: string, kind: NameKind, name: Name, joint: Joint): Spa
   const read = (within: string, start: number): Span => readValue(within, start, kind, name, joint)
   const { start, end } = read(rest, 0)
   if (!isSecretValue(kind, rest.slice(start, end))) return null
-  const span = read(text, joint.valueAt)
   // A segment of a path is hidden alone, so that the rest of the address stays.
-  const slash = text[name.start - 1] === '/' && inPath.test(readBefore(text, name)) ? rest.indexOf('/') : -1
-  return slash < 0
-    ? span
-    : slash === 0
-      ? null
-      : { start: span.start, end: Math.min(span.end, joint.valueAt + slash) }
+  const slash = inPath.test(readBefore(text, name)) ? rest.indexOf('/', start) : -1
+  if (slash < 0) return read(text, joint.valueAt)
+  return slash === start ? null : { start: joint.valueAt + start, end: joint.valueAt + Math.min(end, slash) }
 }
 
 const isNoValue = (rest: string, kind: NameKind, joint: Joint, before: string): boolean => {
