@@ -1,4 +1,4 @@
-import { type CallEnding, endingEffects } from '@restate-preflight/core/helpers'
+import { readFileSync } from 'node:fs'
 import { defaultVersion } from '@restate-preflight/local-cluster'
 import { handlers, object, type ObjectContext, rpc, service } from '@restatedev/restate-sdk'
 import { describe, expect, it, vi } from 'vitest'
@@ -16,6 +16,20 @@ const child = object({
 })
 const toChild = { name: 'Child' } as typeof child
 
+/** The table in the manual, which is generated from the one for the warnings. Its first column names the kinds of work. */
+const [[, ...endings] = [], , ...effects] = readFileSync(
+  new URL('../../../docs/reference/endings.md', import.meta.url),
+  'utf8',
+)
+  .split('\n')
+  .filter((line) => line.startsWith('|'))
+  .map((line) =>
+    line
+      .split('|')
+      .slice(1, -1)
+      .map((cell) => cell.replaceAll('`', '').trim()),
+  )
+
 const stepsOf = ({ findings }: Pick<Report, 'findings'>, text: RegExp) =>
   findings.flatMap(({ actions }) => actions).filter((step) => text.test(step.text))
 
@@ -32,7 +46,7 @@ describe.each([defaultVersion, '1.7.12'] as const)('Restate %s', (version) => {
       await promise
     }
     await deploy(child, object({ name: 'Parent', handlers: { run } }))
-    const endings = Object.keys(endingEffects) as CallEnding[]
+    expect(endings).toEqual(['cancel', 'kill', 'restart-as-new'])
     const ids = await Promise.all(endings.map((ending) => developer.send(`Parent/${ending}/run`)))
     await until(12, "status IN ('running', 'scheduled')")
     for (const [index, ending] of endings.entries()) {
@@ -51,17 +65,15 @@ describe.each([defaultVersion, '1.7.12'] as const)('Restate %s', (version) => {
         if (calls.length === 0) return 'deletes'
         return { '': 'keeps', '[409] killed': 'kills', '[409] Cancelled': 'cancels' }[calls[0]?.failure ?? '']
       }
-      return {
-        delayedSends: fateOf('delayed'),
-        oneWayCalls: fateOf('sent'),
-        callees: fateOf('called'),
-        awakeables: awakeables.get(key)?.size === 1 ? 'ignores' : 'replaces',
-      }
+      return [
+        ...['delayed', 'sent', 'called'].map(fateOf),
+        awakeables.get(key)?.size === 1 ? 'ignores' : 'replaces',
+      ]
     }
     await until(3, "target_service_name = 'Parent' AND status = 'completed'")
     for (const [index, ending] of endings.entries()) {
       await vi.waitFor(
-        async () => expect(await observe(ending, ids[index])).toEqual(endingEffects[ending]),
+        async () => expect(await observe(ending, ids[index])).toEqual(effects.map((row) => row[index + 1])),
         eventually,
       )
       const [first] = awakeables.get(ending) ?? []
