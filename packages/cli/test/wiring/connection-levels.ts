@@ -129,7 +129,8 @@ export const connectionCases: Cases = {
     for (const token of ['right', 'wrong']) writeFileSync(token, token)
     return {
       ...withCluster({ adminUrl, adminTokenFile: 'right' }, { adminTokenFile: 'wrong' }),
-      printed: [resolve('right'), resolve('wrong')],
+      // The setting can hold the token by mistake, so only the run shows which file counts.
+      printed: ['***', '***'],
       observe: exitCode,
       observed: [0, 3],
     }
