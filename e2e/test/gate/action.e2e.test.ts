@@ -12,6 +12,7 @@ import {
   type Done,
 } from '../../src/action-runner.ts'
 import { fixture, preflight } from '../../src/preflight.ts'
+import { renewRecording } from '../../src/recordings.ts'
 
 const recorded = (scenario: string) => join(repository, `packages/cli/test/recorded/${scenario}.json`)
 
@@ -118,7 +119,7 @@ describe('the action', () => {
         config,
         JSON.stringify({ plugins: ['./action-rules.mts'], enforceCustomChecks: true, checks }),
       )
-      const { exitCode, summary } = await run({ ...inputs, from: recorded('healthy'), config })
+      const { exitCode, summary } = await run({ ...inputs, from: renewRecording('healthy'), config })
       return [exitCode, summary.includes('Changes are frozen')]
     }
     expect(await exitCodeOf({ gate: 'pre-deploy' })).toEqual([1, true])

@@ -10,6 +10,7 @@ import { repository } from '../../src/action-runner.ts'
 import { eventually } from '../../src/eventually.ts'
 import { blockOf, withAddress } from '../../src/guides.ts'
 import { binary, fixture, preflight } from '../../src/preflight.ts'
+import { renewRecording } from '../../src/recordings.ts'
 import { program } from '../../src/program.ts'
 
 const file = (name: string) => join(repository, 'docs/examples/recipes', name)
@@ -41,9 +42,9 @@ describe('the recipe', () => {
       ['node-killed', 1],
       ['no-contact', 3],
     ] as const) {
-      expect((await preflight(args.split(' ').toSpliced(2, 0, '--from', recorded(scenario)))).exitCode).toBe(
-        exitCode,
-      )
+      expect(
+        (await preflight(args.split(' ').toSpliced(2, 0, '--from', renewRecording(scenario)))).exitCode,
+      ).toBe(exitCode)
     }
     const folder = inject('installation')
     expect(await readFile(join(folder, 'preflight.xml'), 'utf8')).toContain('<testsuite')
