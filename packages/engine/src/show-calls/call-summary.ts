@@ -29,7 +29,7 @@ export const summarizeCalls = (
           ]),
     ]
   })
-  return [...lines, ...explainMask(lines)]
+  return [...lines, ...explainMask(calls.map(({ reason }) => reason))]
 }
 
 const maxErrors = 3
