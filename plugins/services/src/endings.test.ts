@@ -1,10 +1,10 @@
 import { type Fact, errorRecord } from '@restate-preflight/core'
 import { collectedAt } from '@restate-preflight/core/host'
 import type { ChildCalls } from '@restate-preflight/core/model'
-import { failingCalls, invocations, openCalls } from '@restate-preflight/testkit'
+import { failingCalls, invocations, openCalls, service } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { now } from '../test/with-services.ts'
-import { type EndingContext, stepsToKill } from './endings.ts'
+import { canRestart, type EndingContext, stepsToKill } from './endings.ts'
 import { chosenFailing } from './steps.ts'
 
 const paused = failingCalls({ status: 'paused', count: 6 })
@@ -38,4 +38,11 @@ it.each<readonly [string, Fact<ChildCalls>, number, string | undefined]>([
   const texts = stepsToKill('Otherwise', calls, context, [{ text: 'Cancel.' }]).map(({ text }) => text)
   expect(/The kill also (.*?)\./.exec(texts.at(-1) ?? '')?.[1]).toBe(loss)
   expect(texts.slice(0, -1)).toEqual(loss === undefined ? [] : ['Cancel.', expect.stringContaining('list')])
+})
+
+it('offers no restart without a retention, also if an earlier snapshot does not show that for the calls', () => {
+  const answers = ['1d', '0s', null].map((journalRetention) =>
+    canRestart([paused], [service({ journalRetention })]),
+  )
+  expect(answers).toEqual([true, false, false])
 })

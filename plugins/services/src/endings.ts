@@ -7,10 +7,11 @@ import {
   invokedStatuses,
   killAndRestart,
   listChildCalls,
+  restateDurationMs,
   type WorkNames,
 } from '@restate-preflight/core/helpers'
 import type { Calls, FailingCalls, InvocationStatus, Service } from '@restate-preflight/core/model'
-import { countOf, handlerOf } from './calls.ts'
+import { countOf, handlerOf, serviceNamed } from './calls.ts'
 import { asOptional, type Queried } from './steps.ts'
 
 /** The facts of a check that can advise a kill. It lists `children` as spared. */
@@ -70,9 +71,13 @@ export const canRestart = (
   groups: readonly (Calls & Pick<FailingCalls, 'lacksJournal'>)[],
   services: readonly Service[],
 ): boolean =>
-  groups.every(
-    (calls) => calls.lacksJournal !== true && (handlerOf(services, calls)?.kind ?? 'workflow') !== 'workflow',
-  )
+  groups.every((calls) => {
+    const handler = handlerOf(services, calls)
+    if (calls.lacksJournal === true || handler === undefined || handler.kind === 'workflow') return false
+    // Snapshots of earlier releases do not show the retention of single calls.
+    const retention = handler.journalRetention ?? serviceNamed(services, calls.service)?.journalRetention
+    return restateDurationMs(retention ?? '0s') > 0
+  })
 
 const describeLoss = (children: WorkNames | undefined): string =>
   children === undefined ? '' : ` The kill also ${describeEnding('kill', children)}.`
