@@ -1,4 +1,5 @@
 import { PreflightError, type ErrorCode } from '@restate-preflight/core'
+import { formatDuration } from '@restate-preflight/core/host'
 import { classifyConnection, diagnosisOf } from '../errors/connection.ts'
 
 interface FailedFetch {
@@ -55,14 +56,57 @@ export const describeStatus = (
   target: string,
   status: number,
 ): PreflightError => {
-  if (status !== 401 && status !== 403) return unusable(fact, what, target, `status ${status}`)
-  const reason = `status ${status}, the credentials are missing or were not accepted`
-  const fix = `Check the credentials that the collector of ${fact} sends: its options under \`collectors\`, or the variable that it reads.`
+  const { meaning, fix } = explainStatus(fact, target, status)
+  const reason = `status ${status}${meaning}`
   return new PreflightError('RP5008', `${what}: ${reason}`, {
     target,
     layers: [`collector ${fact}`, what, reason],
     fix,
   })
+}
+
+/** The server asks for a pause that ends after the deadline of the request. */
+export const describePause = (
+  fact: string,
+  what: string,
+  target: string,
+  pauseMs: number,
+): PreflightError => {
+  const pause = formatDuration(Math.ceil(pauseMs / 1_000) * 1_000)
+  const reason = `the service asks to wait for ${pause} (Retry-After)`
+  return new PreflightError('RP5008', `${what}: ${reason}`, {
+    target,
+    layers: [`collector ${fact}`, what, reason],
+    fix: `Try again in ${pause}. A gate does so by itself with --wait.`,
+  })
+}
+
+/** Whether a request had no response, although neither side has refused a certificate. */
+export const isUnanswered = (error: unknown): boolean =>
+  PreflightError.is(error) && (error.code === 'RP5007' || error.code === 'RP2420')
+
+const explainStatus = (
+  fact: string,
+  target: string,
+  status: number,
+): { readonly meaning: string; readonly fix: string } => {
+  if (status === 401 || status === 403)
+    return {
+      meaning: ', the credentials are missing or were not accepted',
+      fix: `Check the credentials that the collector of ${fact} sends: its options under \`collectors\`, or the variable that it reads.`,
+    }
+  if (status === 429)
+    return {
+      meaning: ', the service limits requests',
+      fix: `Try again later, or ask the owner of ${target} for a higher rate limit.`,
+    }
+  if (status === 408 || status >= 500)
+    return {
+      meaning: ', the service is failing',
+      fix: `Try again later. If the error persists, contact the owner of ${target}.`,
+    }
+  const subject = [400, 406, 415, 422].includes(status) ? 'parameters and headers' : 'address'
+  return { meaning: '', fix: `Check the ${subject} that the collector of ${fact} uses.` }
 }
 
 /** Errors of a connection in which one side does not trust the other. */

@@ -2,16 +2,18 @@ import { unescape } from 'node:querystring'
 import type { HttpClient, HttpReply, HttpRequest } from '@restate-preflight/core'
 import type { Json } from '@restate-preflight/core/model'
 import { PreflightError } from '@restate-preflight/core'
-import { type DeclaredFields, hasUnencodedPassword } from '@restate-preflight/core/host'
+import { askedPauseMs, type DeclaredFields, hasUnencodedPassword } from '@restate-preflight/core/host'
 import { Agent, fetch, H2CClient, Pool } from 'undici'
 import { hasWarnings, jsonOf, mayLackRows, refusalIn } from '../admin/admin-client.ts'
 import { openExchange } from '../http/exchange.ts'
+import { notePause, sitOutPause } from '../http/pauses.ts'
 import { jsonFitsInMemory, tooLargeForMemory } from '../memory.ts'
 import type { AdminEndpoint } from '../options.ts'
 import { tlsOptions, type TlsMaterial } from '../tls.ts'
 import { readBody } from '../http/body.ts'
-import { canceled, describeStatus, failureOf, unusable } from './failure.ts'
+import { canceled, describePause, describeStatus, failureOf, isUnanswered, unusable } from './failure.ts'
 import { redact, redactText } from './redact.ts'
+import { isTemporaryStatus, repeatRequest } from './repeat.ts'
 import { secretsInHeader, secretsInUrl } from './sent-secrets.ts'
 
 /** The settings of a collector's HTTP client. */
@@ -104,10 +106,44 @@ export const openHttpClient = ({ fact, tls = {}, admin, signal }: HttpClientOpti
     }
   }
 
+  /** Restate answers an invalid query with the status 500. */
+  const repeat = <Reply extends { readonly status: number }>(
+    attempt: (leftMs: number) => Promise<Reply>,
+    { timeoutMs = defaults.timeoutMs }: HttpRequest = {},
+    query?: string,
+  ): Promise<Reply> =>
+    repeatRequest(attempt, {
+      timeoutMs,
+      signal,
+      mayPass: (outcome) =>
+        'error' in outcome
+          ? isUnanswered(outcome.error)
+          : isTemporaryStatus(outcome.status) && (query === undefined || outcome.status !== 500),
+    })
+
+  const send = (method: 'GET' | 'HEAD' | 'POST', url: string, options?: HttpRequest, query?: string) =>
+    repeat(
+      (timeoutMs) => request(method, url, { ...options, timeoutMs }, query === undefined ? {} : { query }),
+      options,
+      query,
+    )
+
+  /** A pause that the server has asked for also holds for re-checks, other subjects, and the next runs of `serve`. */
   const jsonFrom = async (method: 'GET' | 'POST', url: string, options?: HttpRequest, query?: string) => {
-    const { status, text } = await request(method, url, options, query === undefined ? {} : { query })
-    const { host, origin, pathname } = new URL(url)
+    const { host, origin, pathname } = parsed(url, fact)
     const what = `${method} ${origin}${pathname}`
+    const endsAt = performance.now() + (options?.timeoutMs ?? defaults.timeoutMs)
+    const pausedMs = await sitOutPause(origin, endsAt, signal)
+    if (pausedMs > 0) throw describePause(fact, what, host, pausedMs)
+    const timeoutMs = Math.max(1, Math.ceil(endsAt - performance.now()))
+    const { status, text, headers } = await send(method, url, { ...options, timeoutMs }, query)
+    if (notePause(origin, status, headers['retry-after']))
+      throw describePause(
+        fact,
+        `${what}: status ${status}`,
+        host,
+        askedPauseMs(headers['retry-after'], Date.now()),
+      )
     if (query !== undefined) throwIfRefused(fact, host, { status, text })
     if (status < 200 || status > 299) throw describeStatus(fact, what, host, status)
     if (!jsonFitsInMemory(text)) throw unusable(fact, what, host, `the response is ${tooLargeForMemory}`)
@@ -123,8 +159,11 @@ export const openHttpClient = ({ fact, tls = {}, admin, signal }: HttpClientOpti
     if (admin === undefined) throw unusable(fact, path, fact, 'this run has no Admin API')
     const endpoint = await admin.endpoint()
     for (const secret of [endpoint.token, endpoint.basicAuth]) if (secret !== undefined) secrets.add(secret)
-    using exchange = openExchange({ ...endpoint, timeoutMs: options?.timeoutMs ?? defaults.timeoutMs })
-    const reply = await exchange.send(path, query === undefined ? undefined : { query }, signal)
+    const attempt = async (timeoutMs: number) => {
+      using exchange = openExchange({ ...endpoint, timeoutMs })
+      return await exchange.send(path, query === undefined ? undefined : { query }, signal)
+    }
+    const reply = await repeat(attempt, options, query)
     if (query !== undefined) throwIfRefused(fact, endpoint.url, reply)
     return jsonOf(reply, `${query === undefined ? 'GET' : 'POST'} ${endpoint.url}${path}`, endpoint)
   }
@@ -139,8 +178,8 @@ export const openHttpClient = ({ fact, tls = {}, admin, signal }: HttpClientOpti
 
   return {
     client: {
-      get: (url, options) => request('GET', url, options),
-      head: (url, options) => request('HEAD', url, options),
+      get: (url, options) => send('GET', url, options),
+      head: (url, options) => send('HEAD', url, options),
       json: async <T>(url: string, options?: HttpRequest) =>
         (await (url.startsWith('/') ? fromAdmin(url, options) : jsonFrom('GET', url, options))) as T,
       sql: async <T>(...args: Parameters<typeof sql>) => {

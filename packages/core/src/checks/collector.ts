@@ -107,7 +107,8 @@ export interface AbortSignalLike {
 }
 
 /**
- * Reads over HTTP, with a deadline for each request. Throws a PreflightError: RP5007 if there is no response, RP5008 if the response
+ * Reads over HTTP, with a deadline for each request. Within it, all methods except `answers` try up to four times after a failed connection
+ * or the status 408, 429, 500, 502, 503 or 504, and obey `Retry-After`. Throws a PreflightError: RP5007 if there is no response, RP5008 if the response
  * cannot be used, RP5009 if a certificate is not trusted. Authorities and client certificates come from `collectors` in the configuration.
  */
 export interface HttpClient {
@@ -137,7 +138,7 @@ export interface HttpRequest {
   readonly headers?: { readonly [name: string]: string }
   /** HTTP version. HTTP/2 also works without TLS, which Restate SDKs require. Default 1. */
   readonly httpVersion?: 1 | 2
-  /** Timeout in milliseconds. Default 5000. */
+  /** Timeout in milliseconds, for all attempts together. Default 5000. */
   readonly timeoutMs?: number
   /** Maximum size of the response body. Default 1 MiB. */
   readonly maxBytes?: number
