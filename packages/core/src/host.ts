@@ -118,6 +118,14 @@ export {
 export type { LimitArrival } from './facts/earlier-run-facts.ts'
 export { declareFact } from './facts/fact.ts'
 export type { BrokenLogLinks } from './facts/facts.ts'
+export {
+  allSettings,
+  type AllSettings,
+  type DeclaredSetting,
+  findDeclaredSetting,
+} from './facts/node-setting.ts'
+export { describeUnlistedSetting, refuseUnlistedSettings } from './evaluate/listed-settings.ts'
+export { maskSetting } from './secrets/mask-setting.ts'
 export { hostFacts, originOf, withSources } from './facts/host-facts.ts'
 export type {
   Journal,
@@ -276,7 +284,7 @@ export { mask } from './secrets/span.ts'
 export { instantOf, minuteOf, secondOf } from './model/instant.ts'
 export { capitalized } from './words/words.ts'
 export { whyTooOld } from './versions/too-old.ts'
-export { shownSetting } from './metadata/shown-setting.ts'
+export { shownSetting, withheldSetting } from './metadata/shown-setting.ts'
 export { memberReadOf } from './members/member-read.ts'
 export { membersIn, termReadingOf, weaknessIn } from './members/weakness.ts'
 export type { LargeValues } from './metadata/large-values.ts'

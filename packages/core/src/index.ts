@@ -53,6 +53,7 @@ export {
   type MetadataDigest,
   type StoredVersions,
 } from './facts/facts.ts'
+export { nodeSetting, type NodeSettingDetails } from './facts/node-setting.ts'
 export { compareText } from './words/compare-text.ts'
 export {
   type Cause,

@@ -15,6 +15,7 @@ import type { MetadataServerView } from '@restate-preflight/core/model'
 import {
   capturableFacts,
   deepFreeze,
+  findDeclaredSetting,
   snapshotFormat,
   snapshotSchemaVersion,
   wellKnownKeys,
@@ -50,7 +51,7 @@ type Change<T> = (value: T) => T
  * the builder and return it.
  */
 export interface ClusterBuilder {
-  /** Sets the value of a fact, in which secrets are masked as in a run. The default subject is the cluster. */
+  /** Sets the value of a fact, in which secrets are masked as in a run. The default subject is the cluster, or all nodes for a `nodeSetting`. */
   set<D extends FactDefinition<unknown>>(fact: D, value: FactValue<D>, subject?: string): ClusterBuilder
   /** Changes the value of a fact, based on its current value. */
   change<D extends FactDefinition<unknown>>(
@@ -153,6 +154,10 @@ const builderOf = (
   }
   const builder: ClusterBuilder = {
     set: (fact, value, subject = clusterSubject) => {
+      if (subject === clusterSubject && findDeclaredSetting(fact.id) !== undefined) {
+        for (const { key } of entries) builder.set(fact, value, key)
+        return builder
+      }
       const node = fact.per === 'node' ? subject : fact.per === 'address' ? null : 'N1'
       put(fact, subject, { status: 'collected', value: maskLikeRun(fact, value), node, readAt: testTime })
       return builder
@@ -184,6 +189,8 @@ const builderOf = (
     },
     down: (node, code = 'RP2101') => {
       for (const fact of factsOfNodes) builder.lose(fact, node, code)
+      for (const id of table.keys())
+        if (findDeclaredSetting(id) !== undefined) builder.lose({ ...facts.settings, id }, node, code)
       const address = entries.find(({ key }) => key === node)?.address
       if (address !== undefined && addresses.includes(address))
         builder.lose(facts.addressContact, address, code)

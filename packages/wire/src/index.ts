@@ -21,7 +21,7 @@ export { toClusterStateView } from './views/cluster-state.ts'
 export { toGossipView } from './views/gossip.ts'
 export { toIdent } from './views/ident.ts'
 export { toMetadataServerView } from './views/metadata-server.ts'
-export { toNodeSettings } from './views/settings.ts'
+export { toNodeSettings, toRawSettings } from './views/settings.ts'
 
 export {
   createDecoders,

@@ -2,9 +2,13 @@ import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
 import { profileNames } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
+import { allSettings } from '@restate-preflight/core/host'
 import { exitCodes, recordedSource } from '@restate-preflight/engine'
 import { json, printable } from '@restate-preflight/reporters/formats'
 import { readRecording, withSettings } from '../connect/source.ts'
+import { withLocalNode } from '../connect/with-nodes.ts'
+import { listSettings } from '../help/cluster-settings.ts'
+import { type RunFlags, startRun } from '../running/command-run.ts'
 import { pluginPage, profilePage } from '../help/configured-pages.ts'
 import { factIn, factPage, factsByWord } from '../help/fact-page.ts'
 import { PreflightCommand } from '../running/base-command.ts'
@@ -12,22 +16,23 @@ import { loadBuiltinPlugins } from '../plugins/builtin-plugins.ts'
 import { checkIds, checkPage, nearestHint, noSuchCheck } from '../help/check-page.ts'
 import { explainedPage, explainedWords } from '../help/explained-pages.ts'
 import { gradePage, listTopics, manualPage, readManualFile } from '../help/manual.ts'
-import { configFlags } from '../flags/flags.ts'
+import { configFlags, connectionFlags } from '../flags/flags.ts'
 import { standardStreams } from '../output/streams.ts'
 import { prepare } from '../plugins/prepare.ts'
 
 export default class Explain extends PreflightCommand {
   static override summary = 'Print a guide, or explain a check or an error code.'
   static override description =
-    'It also explains plugins, profiles, facts and states. The topics are the pages of the manual, such as get-started, troubleshooting and configuration, and its example files. For the table of contents, leave out the argument.'
+    'It also explains plugins, profiles, facts and states. The topics are the pages of the manual, such as get-started, troubleshooting and configuration, and its example files. For the table of contents, leave out the argument.\n\nexplain settings lists the settings of the nodes, with the names that custom checks use. It reads the cluster that check would read.'
   static override args = {
     word: Args.string({
       ignoreStdin: true,
-      description: 'a check, a plugin, a profile, facts.NAME, an error code, a state or a topic',
+      description: 'a check, a plugin, a profile, facts.NAME, an error code, a state, a topic, or settings',
     }),
   }
   static override flags = {
     ...configFlags,
+    ...connectionFlags,
     from: Flags.string({
       description: 'for a fact: print its value in this saved snapshot as JSON',
       helpValue: 'FILE',
@@ -39,6 +44,7 @@ export default class Explain extends PreflightCommand {
     '<%= config.bin %> explain health/metadata-quorum',
     '<%= config.bin %> explain pre-deploy',
     '<%= config.bin %> explain grade',
+    '<%= config.bin %> explain settings -s http://10.0.0.1:5122',
     '<%= config.bin %> explain facts.services --from snapshot.json',
   ]
 
@@ -51,6 +57,7 @@ export default class Explain extends PreflightCommand {
       return printPage(await manualPage('index.md'))
     }
     if (flags.from !== undefined) return this.printFact(word, flags.from, flags)
+    if (word === 'settings') return this.printSettings(flags)
     const path = (await listTopics()).get(word.toLowerCase())
     if (path === undefined)
       return printPage((await builtinPage(word)) ?? (await this.configuredPage(word, flags)))
@@ -88,8 +95,33 @@ export default class Explain extends PreflightCommand {
     const page = fact === undefined ? await checkPage(plugins, word) : await factPage(word, fact)
     if (page !== null) return page
     const names = [...profiles, ...plugins.map(({ namespace }) => namespace), ...facts.keys()]
-    const all = [...(await listTopics()).keys(), 'grade', ...explainedWords, ...checkIds(plugins), ...names]
+    const all = [
+      ...(await listTopics()).keys(),
+      'grade',
+      'settings',
+      ...explainedWords,
+      ...checkIds(plugins),
+      ...names,
+    ]
     throw word.includes('/') ? noSuchCheck(word, all) : nothingToExplain(word, all)
+  }
+
+  private async printSettings(flags: RunFlags): Promise<void> {
+    const settings = await withLocalNode(this.settingsFrom(await this.readConfig(flags), flags))
+    if (settings.addresses.length === 0 && settings.adminUrl !== null && !settings.usesKubernetes)
+      throw new PreflightError(
+        'RP1007',
+        'The Admin API does not show settings. Pass the address of a node with -s.',
+      )
+    using run = startRun(flags, settings, { prepared: null })
+    await using source = await run.open()
+    const { lines, gaps } = listSettings(
+      await source.collect({ needs: new Set([allSettings.id]), signal: run.signal }),
+    )
+    run.progress.done()
+    for (const gap of gaps) process.stderr.write(`${printable(gap)}\n`)
+    if (lines.length === 0) process.exitCode = exitCodes.inconclusive
+    else process.stdout.write(`${lines.map(printable).join('\n')}\n`)
   }
 
   /** What is unavailable goes to stderr, so that stdout stays JSON. Without any value, the result is inconclusive. */

@@ -35,6 +35,7 @@ const flagsOfCommands: ReadonlyMap<string, readonly FlagName[]> = new Map<string
   ['calls', ofClusters],
   ['replay', ofClusters],
   ['metadata', ofNodes],
+  ['explain settings', ofNodes],
   ...['forecast', 'history', 'trend'].map((name) => [name, ofRecords] as const),
   ...['checks', 'config validate', 'history diff', 'history show', 'plugin list'].map(
     (name) => [name, ['config']] as const,

@@ -1,5 +1,5 @@
 import { type FactDefinition, facts, type Plugin, type Snapshot } from '@restate-preflight/core'
-import { capitalized, collectorsOf, factOf } from '@restate-preflight/core/host'
+import { capitalized, collectorsOf, factOf, findDeclaredSetting } from '@restate-preflight/core/host'
 import { manualPage } from './manual.ts'
 
 /** The facts by the words that name them: `facts.NAME` as in a check, and their ID. Custom checks can give their own facts any name. */
@@ -7,7 +7,9 @@ export const factsByWord = (plugins: readonly Plugin[]): ReadonlyMap<string, Fac
   const checks = plugins.flatMap((plugin) => plugin.checks)
   const custom = new Set(collectorsOf(checks).map(({ fact }) => fact.id))
   const named = [
-    ...checks.flatMap((check) => Object.entries(check.facts)).filter(([, { id }]) => custom.has(id)),
+    ...checks
+      .flatMap((check) => Object.entries(check.facts))
+      .filter(([, { id }]) => custom.has(id) || findDeclaredSetting(id) !== undefined),
     ...Object.entries<FactDefinition<unknown>>(facts),
   ]
   return new Map(
@@ -23,7 +25,7 @@ export const factPage = async (
   const sections = (await manualPage('reference/facts.md')).split(/^(?=#{2,3} )/mu)
   const titled = (title: string): string | undefined =>
     sections.find((section) => section.replace(/^#+ /u, '').startsWith(`${title}\n`))
-  const own = titled(id) ?? `## ${id}\n\n${capitalized(summary)}. A plugin collects it per ${per}.`
+  const own = titled(id) ?? `## ${id}\n\n${capitalized(summary)}. It is read per ${per}.`
   const value = /^\| value .*/mu.exec(own)?.[0] ?? ''
   const types = [...value.matchAll(/\[(\w+)\]\(#/gu)].flatMap(([, name = '']) => titled(name) ?? [])
   return [

@@ -10,6 +10,7 @@ import { answeringAdmins } from './admins.ts'
 import { type Collected, notRead } from './collected.ts'
 import { bodyOfReply, type Collection } from './collection.ts'
 import type { Contact } from './contact.ts'
+import { pickSettings } from './further-settings.ts'
 import { toLogletTails } from './loglet-tails.ts'
 import { readSettings } from './settings.ts'
 import { readTrimPoints } from './trim-points.ts'
@@ -35,9 +36,10 @@ interface Assembly {
 /** Reads the wanted facts that one admin node queries from all others, at the same time. Never rejects. */
 export const readThroughAdmin = (collection: Collection): Promise<AllCollected['throughAdmin']> =>
   Promise.all(
-    readers
-      .filter(([fact]) => collection.context.plan.wants(fact))
-      .map(async ([fact, read]) => [fact, await read(collection)] as const),
+    [
+      ...readers.filter(([fact]) => collection.context.plan.wants(fact)),
+      ...collection.context.plan.furtherSettings.map(readFurtherSettings),
+    ].map(async ([fact, read]) => [fact, await read(collection)] as const),
   )
 
 type Reader = readonly [FactDefinition<unknown>, (collection: Collection) => Promise<AdminRead>]
@@ -66,6 +68,19 @@ const settings = async (collection: Collection): Promise<AdminRead> => {
         : [[entry.key, settingsFact(read, collected, membership, registered)] as const],
     )
 }
+
+const readFurtherSettings = (id: string): Reader => [
+  { ...facts.settings, id },
+  async (collection) => {
+    const read = await readSettings(collection)
+    return ({ collected, membership }) =>
+      membership.members.flatMap(({ entry, registered }) => {
+        if (registered === null) return []
+        const listed = settingsFact(read, collected, membership, registered)
+        return [[entry.key, pickSettings(id, listed, read, registered)] as const]
+      })
+  },
+]
 
 /** Trim points are calculated from the partition table and the segments of the logs. */
 const trimPoints = async (collection: Collection): Promise<AdminRead> => {

@@ -1,11 +1,19 @@
 import { facts, type FactDefinition } from '@restate-preflight/core'
 import type { LaterKey } from '@restate-preflight/core/model'
-import { foundationFacts, laterKeys, withSources } from '@restate-preflight/core/host'
+import {
+  allSettings,
+  findDeclaredSetting,
+  foundationFacts,
+  laterKeys,
+  withSources,
+} from '@restate-preflight/core/host'
 
 /** The requests that the wanted facts need. */
 export interface RequestPlan {
   /** Whether the snapshot will contain this fact. */
   wants(fact: FactDefinition<unknown>): boolean
+  /** The IDs of the wanted facts that hold settings beyond the list of `facts.settings`. */
+  readonly furtherSettings: readonly string[]
   /** Requests to every node. */
   readonly ofNodes: NodeQuestions
   /** Requests to the given addresses. */
@@ -56,6 +64,9 @@ export const planFor = (needs: ReadonlySet<string> | undefined, withoutEpochs = 
   }
   return {
     wants,
+    furtherSettings: [...implied].filter(
+      (id) => id === allSettings.id || findDeclaredSetting(id) !== undefined,
+    ),
     ofNodes,
     // Shows which cluster the address belongs to and which other nodes there are, even if the metadata store was replaced or is down.
     ofGiven: { ...ofNodes, cachedNodes: true },

@@ -14,7 +14,7 @@ const told = (message: string, byNode = new Map()) =>
       via,
       reply: {
         ok: true,
-        value: { byNode, etcd: [], warnings: [{ node: 'N2', message }] },
+        value: { byNode, raw: new Map(), etcd: [], warnings: [{ node: 'N2', message }] },
         askedAt: at,
         readAt: at,
         tookMs: 1,

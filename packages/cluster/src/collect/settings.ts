@@ -1,5 +1,5 @@
 import type { NodeSettings } from '@restate-preflight/core/model'
-import { toNodeSettings } from '@restate-preflight/wire'
+import { toNodeSettings, toRawSettings } from '@restate-preflight/wire'
 import { createHash } from 'node:crypto'
 import { derived, facts } from '@restate-preflight/core'
 import type { SnapshotMembers } from './members.ts'
@@ -20,6 +20,8 @@ export interface SettingsRead {
 export interface SettingsOfNodes {
   /** By plain node id. */
   readonly byNode: ReadonlyMap<number, NodeSettings>
+  /** All settings that were read, by plain node ID. They can contain secrets. */
+  readonly raw: ReturnType<typeof toRawSettings>
   /** The values of `metadata-client.addresses` on nodes that use etcd. They can contain secrets, and never become a fact. */
   readonly etcd: readonly string[]
   /** Nodes that did not return their settings. */
@@ -35,13 +37,14 @@ const maxAdmins = 3
  */
 export const readSettings = derived(async (collection: Collection): Promise<SettingsRead | undefined> => {
   const { call, tasks } = collection
+  const query = collection.context.plan.furtherSettings.length === 0 ? 'config' : 'allConfig'
   const tried = new Set<Contact>()
   let first: SettingsRead | undefined
   for (;;) {
     const via = answeringAdmins(collection).find((admin) => !tried.has(admin))
     if (via === undefined || tried.size === maxAdmins || call.signal.aborted) return first
     tried.add(via)
-    const read = { via, reply: await readThrough(via, call) }
+    const read = { via, reply: await readThrough(via, query, call) }
     // Another admin node would wait for the same hung node.
     if (read.reply.ok || isTimeout(read.reply)) return read
     first ??= read
@@ -65,14 +68,19 @@ export const hasMetadataMovedOut = async (
   return types.length > 0 && types.every((type) => ['etcd', 'object-store', 'dynamo-db'].includes(type))
 }
 
-const readThrough = async ({ session }: Contact, call: CallContext): Promise<Reply<SettingsOfNodes>> => {
-  const ask = () => session.query('config', call)
+const readThrough = async (
+  { session }: Contact,
+  query: 'config' | 'allConfig',
+  call: CallContext,
+): Promise<Reply<SettingsOfNodes>> => {
+  const ask = () => session.query(query, call)
   const first = await ask()
   // After a node has hung, the first query still fails.
   const reply =
     first.ok && first.value.warnings.some(({ message }) => isBrokenOff(message)) ? await ask() : first
   return mapReply(reply, ({ rows, warnings }) => ({
     byNode: toNodeSettings(rows, sha256),
+    raw: toRawSettings(rows),
     etcd: etcdIn(rows),
     warnings,
   }))

@@ -8,6 +8,7 @@ import type { Check } from './check.ts'
 import { collectorOf, type Collector } from './collector.ts'
 import { severities } from './finding.ts'
 import { hostFacts } from '../facts/host-facts.ts'
+import { findDeclaredSetting } from '../facts/node-setting.ts'
 import { isListOption } from './option.ts'
 import { isStandardSchema } from './standard-schema.ts'
 
@@ -134,7 +135,7 @@ const factDefect = (fact: unknown, namespace: string): string | null => {
   const { id, collector, plain = [] } = fact
   const isOwn = id.startsWith(`${namespace}.`)
   if (collector === undefined)
-    return hostFacts.has(id)
+    return hostFacts.has(id) || findDeclaredSetting(id) !== undefined
       ? null
       : `is the unknown fact ${shown(id)}; use a fact of \`facts\` or of defineFact`
   if (hostFacts.has(id) || !id.includes('.')) return `has the ID ${shown(id)}; use ${namespace}.NAME`

@@ -1,3 +1,4 @@
+import { preflight } from '../steps/command.ts'
 import type { ErrorDefinition } from './error-definition.ts'
 
 /** Errors about custom plugins, their checks and their collectors. */
@@ -77,6 +78,13 @@ export const pluginErrors = {
     meaning:
       'An external service that a plugin reads refused the request, or returned something that cannot be used.',
     fix: ['Check the address in the options of the collector.'],
+  },
+  RP5011: {
+    title: 'setting not available',
+    meaning: 'A node does not report a setting that a check declares, or hides its value.',
+    fix: [
+      { text: 'Compare the name with the settings of the nodes', command: preflight('explain', 'settings') },
+    ],
   },
   RP5009: {
     title: 'TLS to an external service failed',

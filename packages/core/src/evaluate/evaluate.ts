@@ -1,5 +1,6 @@
 import { derived } from '../facts/derived.ts'
 import { isAsynchronous } from '../checks/asynchronous.ts'
+import { isCustomCheck } from '../checks/builtin.ts'
 import type { Check, FindingDraft } from '../checks/check.ts'
 import { errorRecord, PreflightError, toErrorRecord } from '../error/index.ts'
 import { clusterSubject } from '../facts/fact.ts'
@@ -10,6 +11,7 @@ import type { Lifecycle } from '../model/state.ts'
 import { resolveOptions } from '../checks/option.ts'
 import { messageOf } from '../words/unknown-values.ts'
 import { contextFile, contextFor } from './context.ts'
+import { withOnlyListedSettings } from './listed-settings.ts'
 import type { EvaluationInput, Judgement, Outcome } from './outcome.ts'
 import { messageWithPlace } from './place.ts'
 import { isAboutStep, outOfScope, singleAddressOnly } from './scope.ts'
@@ -47,7 +49,8 @@ export const evaluateCheck = (check: Check, input: EvaluationInput): readonly Ju
   }
   const options = optionsOf(check, input)
   if ('outcome' in options) return [{ target: wholeKind(check), outcome: options.outcome }]
-  const resolved = { ...input, options: options.values }
+  const snapshot = isCustomCheck(check.id) ? withOnlyListedSettings(input.snapshot) : input.snapshot
+  const resolved = { ...input, snapshot, options: options.values }
   return targets.targets.map((target) => {
     const outcome = input.outside?.(target) ?? judge(check, target, resolved)
     return outcome === pass ? passOf(target) : { target, outcome }

@@ -1,7 +1,7 @@
 import { settingKinds, type SettingName } from '../model/index.ts'
 
-/** Servers return this for values that they consider secret. */
-const withheld = '<REDACTED>'
+/** Servers return this for settings that they consider secret, even if they are not set. */
+export const withheldSetting = '<REDACTED>'
 /** The plain values in the list are much shorter. */
 const maxLength = 120
 
@@ -12,7 +12,7 @@ export const shownSetting = (
   digest: (text: string) => string,
 ): string | null => {
   if (value === null || value === 'null') return null
-  if (value === withheld) return 'withheld'
+  if (value === withheldSetting) return 'withheld'
   if (settingKinds[name] === 'plain')
     return value.length <= maxLength && !value.includes('://') ? value : placeOf(value, digest)
   return placesIn(name === 'base-dir' ? value.replace(/(?<=.)\/$/, '') : value)

@@ -25,6 +25,7 @@ import {
   messageOf,
   messageWithPlace,
   plainJson,
+  refuseUnlistedSettings,
   resolveOptions,
   toErrorRecord,
 } from '@restate-preflight/core/host'
@@ -152,7 +153,8 @@ const contextBase = (
       throw new TypeError(
         `${collector.fact.id} uses the fact "${String(name)}" without declaring it in \`facts\``,
       )
-    return structuredClone(factOf(snapshot, definition, subject ?? clusterSubject))
+    const fact = structuredClone(factOf(snapshot, definition, subject ?? clusterSubject))
+    return definition.id === facts.settings.id ? refuseUnlistedSettings(fact) : fact
   },
 })
 

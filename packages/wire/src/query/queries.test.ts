@@ -32,6 +32,7 @@ describe('queries', () => {
         "'networking.message-size-limit', 'process-total-memory-size', 'rocksdb-total-memory-size', 'tls.mode', 'tracing-filter', 'tracing-json-path', 'tracing-runtime-endpoint', 'worker.cleanup-max-in-flight-purges', 'worker.durability-mode', 'worker.invoker.concurrent-invocations-limit', 'worker.invoker.http-proxy', 'worker.invoker.in-memory-queue-length-limit', 'worker.invoker.tmp-dir', 'worker.snapshots.destination', " +
         "'worker.snapshots.num-retained', 'worker.snapshots.snapshot-interval', " +
         "'worker.snapshots.snapshot-interval-num-records', 'worker.trim-delay-interval', 'worker.use-multi-db-layout')",
+      allConfig: 'select plain_node_id, key, value from config',
     })
   })
 

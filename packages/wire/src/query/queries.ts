@@ -2,7 +2,7 @@ import { settingNames } from '@restate-preflight/core/model'
 
 /**
  * The queries for `ClusterCtrlSvc.Query`, and their columns. They are constant texts. Each one reads one table: `nodes` contains what
- * the queried admin node knows, `config` asks every node for its settings, and `loglets` and `tails` ask the log servers for the loglets that they
+ * the queried admin node knows, `config` and `allConfig` ask every node for its settings, and `loglets` and `tails` ask the log servers for the loglets that they
  * have used since they started. The result can only be decoded if all columns are text.
  */
 export const queries = {
@@ -12,6 +12,7 @@ export const queries = {
   tails:
     "select loglet_id, plain_node_id, arrow_cast(staging_local_tail, 'Utf8') as tail, arrow_cast(known_global_tail, 'Utf8') as global_tail, arrow_cast(is_sealed, 'Utf8') as sealed, arrow_cast(to_unixtime(now()) - to_unixtime(last_request_at), 'Utf8') as silent_seconds from loglet_workers where is_active",
   config: `select plain_node_id, key, value from config where key in (${settingNames.map((name) => `'${name}'`).join(', ')})`,
+  allConfig: 'select plain_node_id, key, value from config',
 } as const
 
 /** The name of a predefined query. */
@@ -23,6 +24,7 @@ export const queryColumns: { readonly [Name in QueryName]: readonly string[] } =
   loglets: ['loglet_id', 'trim_point'],
   tails: ['loglet_id', 'plain_node_id', 'tail', 'global_tail', 'sealed', 'silent_seconds'],
   config: ['plain_node_id', 'key', 'value'],
+  allConfig: ['plain_node_id', 'key', 'value'],
 }
 
 /** How large the result of a query may be. */
@@ -42,6 +44,8 @@ export const queryLimits: { readonly [Name in QueryName]: QueryLimits } = {
   loglets: aboutLoglets,
   tails: aboutLoglets,
   config: aboutNodes,
+  // A node has about 260 settings.
+  allConfig: aboutLoglets,
 }
 
 /**

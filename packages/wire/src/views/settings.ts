@@ -30,6 +30,18 @@ export const toNodeSettings = (
   )
 }
 
+/** The rows of the query `allConfig` as the server has sent them, by plain node ID and name. They can contain secrets. */
+export const toRawSettings = (
+  rows: readonly (readonly (string | null)[])[],
+): ReadonlyMap<number, ReadonlyMap<string, string | null>> => {
+  const byNode = new Map<number, Map<string, string | null>>()
+  for (const [node, key, value = null] of rows) {
+    const id = plainIdOf(node)
+    if (id !== null && key != null) byNode.getOrInsertComputed(id, () => new Map()).set(key, value)
+  }
+  return byNode
+}
+
 const isSettingName = (key: string): key is SettingName => Object.hasOwn(settingKinds, key)
 
 const entryOf = (settings: ReadonlyMap<string, string | null>, name: SettingName) => {

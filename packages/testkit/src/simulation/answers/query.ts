@@ -4,7 +4,7 @@ import { gossipOf } from '../model/gossip.ts'
 import { hear, isAlive, processOf, reaches } from '../model/questions.ts'
 import type { ClusterModel, NodeModel, RegisteredNodeBody } from '../model/state.ts'
 import { codes, messagesResponse, type NodeResponse, refusal } from './answer.ts'
-import { settingsOf } from './settings.ts'
+import { furtherSettings, settingsOf } from './settings.ts'
 
 type Response = Omit<ResponseOf<typeof rpcs.query>, '_unknownFields'>
 type Warning = Response['warnings'][number]
@@ -23,7 +23,7 @@ export const queryResponseOf = (
     )
   }
   if (admin.version === '1.6.2') {
-    const missing = name === 'config' ? 'config' : 'loglet_workers'
+    const missing = name === 'config' || name === 'allConfig' ? 'config' : 'loglet_workers'
     return refusal(codes.internal, `Error during planning: table 'restate.public.${missing}' not found`)
   }
   if (name === 'loglets') {
@@ -38,7 +38,11 @@ export const queryResponseOf = (
 }
 
 /** The type of `name` makes the compiler ask for the answer to a new query. */
-const settings = (name: 'config', model: ClusterModel, admin: NodeModel): NodeResponse<Response> => {
+const settings = (
+  name: 'config' | 'allConfig',
+  model: ClusterModel,
+  admin: NodeModel,
+): NodeResponse<Response> => {
   const asked = (admin.cache.nodes?.nodes ?? []).map((entry) => ({
     entry,
     answer: scanned(model, admin, entry),
@@ -46,7 +50,13 @@ const settings = (name: 'config', model: ClusterModel, admin: NodeModel): NodeRe
   return table(
     name,
     asked.flatMap(({ entry, answer }) =>
-      typeof answer === 'string' ? [] : answer.map(([key, value]) => [keyOf(entry), key, value]),
+      typeof answer === 'string'
+        ? []
+        : [...answer, ...(name === 'allConfig' ? furtherSettings : [])].map(([key, value]) => [
+            keyOf(entry),
+            key,
+            value,
+          ]),
     ),
     asked.flatMap(({ entry, answer }) =>
       typeof answer === 'string' ? { nodeId: keyOf(entry), message: answer } : [],

@@ -52,6 +52,17 @@ export const settingsOf = (model: ClusterModel, node: NodeModel): readonly Setti
   ['worker.trim-delay-interval', '10m'],
 ]
 
+/** Some defaults that `facts.settings` does not list. */
+export const furtherSettings: readonly (readonly [name: string, value: string])[] = [
+  ['bifrost.local.rocksdb-disable-wal-fsync', 'false'],
+  ['default-journal-retention', '1d'],
+  ['default-retry-policy.max-attempts', '70'],
+  ['default-retry-policy.on-max-attempts', 'pause'],
+  ['log-server.rocksdb-disable-wal-fsync', 'false'],
+  ['tracing-endpoint', 'null'],
+  ['worker.invoker.request-identity-private-key-pem-file', '<REDACTED>'],
+]
+
 /** Source: `crates/types/src/config/admin.rs` of v1.8.2. */
 const since182: readonly Setting[] = [
   ['admin.leader-handover-policy', 'catch-up-time'],
