@@ -2,7 +2,9 @@ export { historyName, isPostgresUrl } from './location.ts'
 export { type MetricId, type MetricInfo, metrics } from './metrics/metrics.ts'
 export { postgresConnection, postgresSchema } from './postgres/connection.ts'
 export { serviceIn } from './rules/call-observations.ts'
+export { subjectsOf } from './rules/observations.ts'
 export type { Period } from './rules/period.ts'
+export { listProblems, noContactKey, type Problem, problemKinds } from './rules/problems.ts'
 export type { HistoryOptions } from './open/access.ts'
 export { copyHistory } from './open/copy-history.ts'
 export type { History, RunGap, RecordedCluster, RecordedRun, Sample } from './store/history.ts'
@@ -12,6 +14,7 @@ export type {
   FleetParts,
   NewAlert,
   PendingAlert,
+  ProblemRecord,
   StoredAlert,
   Watch,
   WatchedRun,

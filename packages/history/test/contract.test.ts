@@ -5,6 +5,7 @@ import { describeClocks } from './contract/clocks.ts'
 import { describeCopies } from './contract/copies.ts'
 import { describeFaults } from './contract/faults.ts'
 import { describePostgres } from './contract/postgres.ts'
+import { describeProblems } from './contract/problems.ts'
 import { describeRuns } from './contract/runs.ts'
 import { describeServices } from './contract/services.ts'
 import { describeUrls } from './contract/urls.ts'
@@ -14,6 +15,7 @@ import { describeMetadata } from './contract/metadata.ts'
 /** What a history does, whatever its database is. */
 const describeContract = (backend: TestBackend) => {
   describeRuns(backend)
+  describeProblems(backend)
   describeServices(backend)
   describeMetadata(backend)
   describeClocks(backend)

@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { mkdtempDisposable } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
 import { gunzipSync } from 'node:zlib'
 import { facts, valueOf } from '@restate-preflight/core'
 import {
@@ -45,6 +46,37 @@ it.each(readdirSync(releases).filter((name) => existsSync(frozen(name))))(
       })
       expect([events, runs.map(({ id }) => id)]).toEqual([[], [report.run.id]])
     }
+  },
+)
+
+it.each(readdirSync(releases).filter((name) => existsSync(frozen(name))))(
+  'keeps each period in the history of %s, with the size of its outages and its changes of the metadata',
+  async (release) => {
+    await using folder = await mkdtempDisposable(join(tmpdir(), 'preflight-upgrade-'))
+    const file = join(folder.path, 'history.db')
+    writeFileSync(file, gunzipSync(readFileSync(frozen(release))))
+    const readRows = (query: string) => {
+      using database = new DatabaseSync(file)
+      return database.prepare(query).all()
+    }
+    const order = 'order by cluster, kind, subject, since'
+    const columns = 'cluster, kind, subject, value || label as text, since, until, ended'
+    const periods = readRows(
+      `select ${columns} from period where kind not in ('peak', 'fingerprint') ${order}`,
+    )
+    const peaks = readRows(
+      `select cast(label as integer) as size from period where kind = 'peak' and subject like 'outage %' ${order}`,
+    )
+    await (await openHistory(file))[Symbol.asyncDispose]()
+    expect(readRows(`select ${columns} from period where kind != 'fingerprint' ${order}`)).toEqual(periods)
+    expect(readRows(`select magnitude as size from period where magnitude is not null ${order}`)).toEqual(
+      expect.arrayContaining(peaks),
+    )
+    expect(
+      readRows(
+        `select 1 from period where began is null or (kind in ('metadata', 'routine') and value = '')`,
+      ),
+    ).toEqual([])
   },
 )
 

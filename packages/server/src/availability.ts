@@ -10,16 +10,20 @@ export interface Availability {
 
 /** The availability with all outages counted. If single services had outages, it is also split into its parts. */
 export interface Availabilities extends Availability {
+  /** The duration of all outages, as their events show it. Missing unless a part of them was not checked. */
+  readonly outageSeconds?: number
   /** Without the outages of single services. */
   readonly ofCluster?: Availability
   /** The services with the 20 latest outages, the worst first. Outages of the cluster count for each of them. */
   readonly services?: readonly (Availability & { readonly service: string })[]
 }
 
-/** A run, and whether it found the cluster available. */
-interface Reading {
-  readonly at: number
-  readonly isAvailable: boolean
+/** The time that is shown. */
+interface CheckedTime {
+  readonly from: number
+  readonly pauses: readonly RunGap[]
+  /** An outage that no run has seen for longer no longer counts. */
+  readonly maxPauseMs: number
 }
 
 /** States in which no call is executed. For the runs of earlier versions, which recorded no outages, they stand in for them. */
@@ -35,12 +39,11 @@ const withoutService: ReadonlySet<string> = new Set([
 const maxRuns = 150_000
 const maxServices = 20
 
-/** A run is unavailable if nothing answered, or during an outage, as `isAvailable` decides for its report. Null with fewer than two runs. */
+/** The cluster is unavailable from the start to the end of each outage, and while nothing answers. Null with fewer than two runs. */
 export const availabilityIn = async (
   history: History,
   cluster: number,
-  from: number,
-  pauses: readonly RunGap[],
+  { from, pauses, maxPauseMs }: CheckedTime,
 ): Promise<Availabilities | null> => {
   const failing = await history.numbers(cluster, {
     metrics: ['partitions-stopped'],
@@ -50,42 +53,47 @@ export const availabilityIn = async (
   const stopped = samplesOf(failing, 'partitions-stopped', null)
   const stalledAt = new Set(stopped.filter(({ value }) => value > 0).map(({ at }) => at))
   const runs = (await history.runs(cluster, { from, limit: maxRuns })).toReversed()
+  const [first, last] = [runs[0], runs.at(-1)]
+  if (first === undefined || last === undefined) return null
+  const checked = { since: first.at, until: last.at }
+  const stalls = runs.flatMap(({ at, state }, index) =>
+    withoutService.has(state) || stalledAt.has(at) ? { since: at, until: runs[index + 1]?.at ?? at } : [],
+  )
   const outages = await history.periods(cluster, { from, kinds: ['outage'] })
-  const during = (own: readonly Period[]): Availability | null => {
-    const isInOutage = coveredBy(own)
-    const readings = runs.map(({ at, state }) => ({
-      at,
-      isAvailable: !isInOutage(at) && !withoutService.has(state) && !stalledAt.has(at),
-    }))
-    return availabilityOf(readings, pauses)
+  const toSeenTime = ({ began, until, ended }: Period): RunGap => {
+    const end = ended ?? last.at
+    return { since: began, until: end - until <= maxPauseMs ? end : until }
   }
+  const during = (own: readonly Period[]): Availability | null =>
+    availabilityOf(checked, [...stalls, ...own.map(toSeenTime)], pauses)
   const of = (service: string | null): Availability | null =>
     during(outages.filter((outage) => [null, service].includes(serviceIn(outage))))
   const names = [...new Set(outages.toReversed().flatMap((outage) => serviceIn(outage) ?? []))].slice(
     0,
     maxServices,
   )
-  const whole = during(outages)
-  if (whole === null || names.length === 0) return whole
-  const services = names.map((service) => ({ ...whole, ...of(service), service }))
-  return { ...whole, ofCluster: of(null) ?? whole, services: services.sort((a, b) => a.percent - b.percent) }
+  const seen = during(outages)
+  if (seen === null) return null
+  const recorded = outages.map(({ began, until, ended }) => ({ since: began, until: ended ?? until }))
+  const outageSeconds = Math.round(measureUnion([...stalls, ...recorded], checked) / 1_000)
+  const whole = outageSeconds > seen.unavailableSeconds ? { ...seen, outageSeconds } : seen
+  if (names.length === 0) return whole
+  const services = names.map((service) => ({ ...seen, ...of(service), service }))
+  return { ...whole, ofCluster: of(null) ?? seen, services: services.sort((a, b) => a.percent - b.percent) }
 }
 
-/** Each reading counts until the next one. Pauses count as neither available nor unavailable. */
+/** The share of a time without outages. Pauses count as neither available nor unavailable. */
 export const availabilityOf = (
-  readings: readonly Reading[],
+  time: RunGap,
+  outages: readonly RunGap[],
   pauses: readonly RunGap[],
 ): Availability | null => {
-  const pausedAt = new Set(pauses.map(({ since }) => since))
-  let [checkedMs, unavailableMs] = [0, 0]
-  for (const [index, { at, isAvailable }] of readings.entries()) {
-    const ms = pausedAt.has(at) ? 0 : (readings[index + 1]?.at ?? at) - at
-    checkedMs += ms
-    if (!isAvailable) unavailableMs += ms
-  }
+  const pausedMs = measureUnion(pauses, time)
+  const checkedMs = time.until - time.since - pausedMs
   if (checkedMs === 0) return null
+  const unavailableMs = measureUnion([...outages, ...pauses], time) - pausedMs
   // An outage never shows as 100, even if only the last run has seen it.
-  const highest = readings.every(({ isAvailable }) => isAvailable) ? 100 : 99.99
+  const highest = outages.some(({ until }) => until >= time.since) ? 99.99 : 100
   return {
     percent: Math.min(Math.floor((10_000 * (checkedMs - unavailableMs)) / checkedMs) / 100, highest),
     checkedSeconds: Math.round(checkedMs / 1_000),
@@ -93,12 +101,13 @@ export const availabilityOf = (
   }
 }
 
-/** Whether a time is within one of the periods. Both the periods and the times that are asked for must be in ascending order. */
-const coveredBy = (periods: readonly Period[]): ((at: number) => boolean) => {
-  let [next, coveredUntil] = [0, -Infinity]
-  return (at) => {
-    for (let period = periods[next]; period !== undefined && period.since <= at; period = periods[++next])
-      coveredUntil = Math.max(coveredUntil, period.until)
-    return at <= coveredUntil
+/** How much of a time the parts cover, in milliseconds. They can overlap. */
+export const measureUnion = (parts: readonly RunGap[], time: RunGap): number => {
+  let [total, covered] = [0, time.since]
+  for (const { since, until } of parts.toSorted((a, b) => a.since - b.since)) {
+    const end = Math.min(until, time.until)
+    total += Math.max(end - Math.max(since, covered), 0)
+    covered = Math.max(covered, end)
   }
+  return total
 }

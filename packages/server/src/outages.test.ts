@@ -200,6 +200,16 @@ describe('availability and the timeline count an outage', () => {
     ])
   })
 
+  it('from its first bad call, already in the first check that shows it', async () => {
+    const [healthy, out] = [await shop(), broken(await shop(), ['add'])]
+    const outages = out.cluster.outages?.map((outage) => ({ ...outage, since: minute(3.8) }))
+    const { timeline } = await shownAfter(healthy, healthy, healthy, healthy, {
+      ...out,
+      cluster: { ...out.cluster, outages },
+    })
+    expect(timeline.availability).toMatchObject({ percent: 95, unavailableSeconds: 12 })
+  })
+
   it('of a cluster that is watched through its Admin API alone', async () => {
     const healthy = withoutNodes(await shop())
     const { timeline } = await shownAfter(healthy, broken(healthy, ['add']), healthy)

@@ -34,13 +34,13 @@ export interface Past {
   readonly outages: readonly PastOutage[]
 }
 
-/** An outage, from the first check that showed it until the first one that showed its end, or else the last one that showed it. */
+/** An outage, from its start until the first check that showed its end, or else the last one that showed it. */
 export interface PastOutage extends Interval {
   /** Whether it only affected services. Otherwise, it was an outage of the cluster itself. */
   readonly isOfServices: boolean
   /** Null if it names no service. */
   readonly service: string | null
-  /** What did not work, as the last check showed it. */
+  /** What did not work, at its worst. */
   readonly problem: string
 }
 
@@ -117,7 +117,7 @@ export const timelineOf = async (
     ...(await historyReport(history, recorded, from, page)),
     ...(await pastIn(history, cluster, recorded, from, pauses)),
     trends: await trendsIn(history, recorded, from, cluster.report?.run.profile),
-    availability: await availabilityIn(history, recorded.id, from, pauses),
+    availability: await availabilityIn(history, recorded.id, { ...span, pauses }),
     servicesExamined: periods.filter(({ kind }) => kind === 'services').map(durationOf),
     registrations: registrationsIn(periods, Math.max(from, recorded.firstRunAt))
       .flatMap(({ registration, since }) =>
@@ -207,7 +207,8 @@ export const toPastOutage = (period: Period): PastOutage => ({
   problem: period.label,
 })
 
-const durationOf = ({ since, until, ended }: Period): Interval => intervalOf({ since, until: ended ?? until })
+const durationOf = ({ began, until, ended }: Period): Interval =>
+  intervalOf({ since: began, until: ended ?? until })
 
 const intervalOf = ({ since, until }: RunGap): Interval => ({
   since: instantOf(since),

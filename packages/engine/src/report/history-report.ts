@@ -62,7 +62,10 @@ export interface HistoryEvent {
   readonly registration?: RegistrationReport | undefined
   /** Only for metadata: the old and the new value. */
   readonly change?: MetadataEvent
-  /** The first run that showed it; for a deployment, the time of its registration, like the other two times. */
+  /**
+   * The first run that showed it. For the outage of a handler, its first bad call. For a deployment, the time of its registration, like the
+   * other two times.
+   */
   readonly since: Instant
   /** The last successive run that showed it. */
   readonly lastSeenAt: Instant

@@ -3,7 +3,7 @@ import { knownAt } from '../rules/follow.ts'
 import { parsed } from '../rules/pack.ts'
 import { accessTo, type HistoryOptions } from './access.ts'
 import { copyRuns } from './copy-runs.ts'
-import { addAlert, alertStateRows } from '../store/alerts.ts'
+import { addAlert } from '../store/alerts.ts'
 import { recordedClusters, saveCluster } from '../store/clusters.ts'
 import type { Access, StoreContext } from '../store/database.ts'
 import type { RecordedCluster } from '../store/history.ts'
@@ -122,7 +122,7 @@ const saveSummaries = async (
 const copyWatch = async (source: Access, target: Access): Promise<void> => {
   const { runs, states, alerts, outbox } = await source.read(async ({ db }) => ({
     runs: await db.selectFrom('watched_run').selectAll().execute(),
-    states: await alertStateRows(db),
+    states: await db.selectFrom('alert_state').selectAll().execute(),
     alerts: await db.selectFrom('alert').selectAll().orderBy('position').execute(),
     outbox: Map.groupBy(await db.selectFrom('outbox').selectAll().execute(), ({ alert }) => alert),
   }))

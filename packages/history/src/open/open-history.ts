@@ -1,10 +1,11 @@
 import type { Snapshot } from '@restate-preflight/core'
 import { instantOf, isCounted, type Recording } from '@restate-preflight/core/host'
-import type { Report } from '@restate-preflight/engine'
+import { outagesInReport, type Report, withRecordedOutages } from '@restate-preflight/engine'
 import { numbersOf } from '../metrics/metrics.ts'
 import { weekMs, withFindingHistory } from '../rules/finding-history.ts'
 import { identityOf } from '../rules/identity.ts'
 import type { Period } from '../rules/period.ts'
+import { listProblems } from '../rules/problems.ts'
 import { changeIn } from '../timeline/events.ts'
 import { accessTo, damageOf, type HistoryOptions } from './access.ts'
 import { watchIn, watchRun } from '../store/alerts.ts'
@@ -129,7 +130,7 @@ const record = async (
     }
   }
   const recorded = await withHistory(db, cluster, report)
-  if (watched !== undefined) await watchRun(session, watched, recorded)
+  if (watched !== undefined) await watchRun(session, watched, cluster, recorded)
   return recorded
 }
 
@@ -162,12 +163,12 @@ const withMetadataChanges = async (
 }
 
 const withHistory = async (db: Queries, cluster: number, report: Report): Promise<Report> => {
-  if (report.findings.length === 0) return report
+  if (report.findings.length === 0 && outagesInReport(report).length === 0) return report
   const at = Date.parse(report.run.endedAt)
-  return withFindingHistory(
-    report,
-    await periodsOf(db, cluster, { from: at - weekMs, kinds: ['finding'] }, at),
-  )
+  const findings = await periodsOf(db, cluster, { from: at - weekMs, kinds: ['finding'] }, at)
+  const outages = await periodsOf(db, cluster, { from: at, kinds: ['outage'] }, at)
+  const ongoing = listProblems(outages).filter(({ until }) => until === null)
+  return withRecordedOutages(withFindingHistory(report, findings), ongoing)
 }
 
 /** Later runs are compared with the first snapshot of a run. The others only confirm its findings. */

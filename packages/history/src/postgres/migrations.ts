@@ -93,4 +93,22 @@ export const migrations: readonly string[] = [
   update latest set fingerprint = coalesce(cluster.fingerprint, '') from cluster where cluster.id = latest.cluster;
   alter table latest drop constraint latest_pkey, add primary key (cluster, fingerprint);
   `,
+  // The start and the size of an outage, a table for the workers, and the alerts by their incident.
+  `
+  alter table period add column began bigint;
+  alter table period add column magnitude integer;
+  update period set began = since;
+  update period set magnitude = (
+    select cast(peak.label as integer) from period as peak
+    where peak.cluster = period.cluster and peak.kind = 'peak' and peak.subject = 'outage ' || period.subject and peak.since = period.since
+  ) where kind = 'outage';
+  delete from period where kind = 'peak';
+  update period set value = label, label = '' where kind in ('metadata', 'routine');
+
+  create table fleet (part text primary key, state text not null);
+  insert into fleet select substr(cluster, 3), state from alert_state where cluster in ('# workers', '# configurations');
+  delete from alert_state where cluster in ('# workers', '# configurations');
+
+  create index alert_by_incident on alert (rtrim(id, '0123456789'), position);
+  `,
 ]

@@ -1,6 +1,6 @@
 /**
- * What a run shows about calls: outages, deployments, and whether it has examined the services. These observations have no value, because
- * earlier versions that share the history fail on a changing value of an unknown kind, and ignore all others.
+ * What a run shows about calls: outages, deployments, and whether it has examined the services. Each of them is either present or absent,
+ * so its value is empty.
  * @packageDocumentation
  */
 
@@ -24,6 +24,7 @@ export const callObservationsOf = (report: Report): readonly SubjectState[] => [
     .map((outage) => ({
       ...observation('outage', outageKey(outage).slice(0, maxKeyLength), outage.problem),
       magnitude: magnitudeOf(outage, report),
+      ...(outage.since !== null && { began: Date.parse(outage.since) }),
     })),
   ...(report.cluster.services?.registrations ?? []).map((one) =>
     observation('deployment', `${one.deployment} ${one.registeredAt}`, JSON.stringify(one)),
@@ -31,9 +32,13 @@ export const callObservationsOf = (report: Report): readonly SubjectState[] => [
   ...(report.scope && hasReadCalls(report) ? [observation('services', report.run.profile, '')] : []),
 ]
 
-/** Of a handler, either many calls fail or all. */
-const magnitudeOf = ({ kind, affectsAll }: OutageReport, { cluster }: Report): number =>
-  kind === 'partitions' ? cluster.impact.stoppedPartitions : Number(affectsAll === true)
+/** The worst state names an outage. For a handler, errors are worse than stuck calls, these are worse than slow ones, and all are worse than many. */
+const magnitudeOf = ({ kind, affectsAll, level }: OutageReport, { cluster }: Report): number => {
+  if (kind === 'partitions') return cluster.impact.stoppedPartitions
+  const isDelay = level?.result === 'stuck' || level?.result === 'late'
+  const symptom = level?.slowMs !== undefined ? 0 : isDelay ? 1 : 2
+  return kind === 'handler' ? 2 * symptom + Number(affectsAll === true) : 0
+}
 
 /** Whether a run has examined the part of the cluster in which the outage with this key was seen. Only then can it end the outage. */
 export const wouldShowOutage = (key: string, { scope }: Report): boolean => {

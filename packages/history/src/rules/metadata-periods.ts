@@ -1,5 +1,5 @@
 /**
- * A change of the metadata is a period without a length or a value, which earlier releases ignore.
+ * A change of the metadata is a period without a length, whose value is the change as JSON.
  * @packageDocumentation
  */
 
@@ -17,14 +17,14 @@ export const followMetadata = (
   if (latest === null || latest.takenAt > snapshot.takenAt) return { periods: [], next: snapshot }
   const next = { ...snapshot, previous: unreadIn(snapshot, lastReadFacts(latest)) }
   const { events, routine } = metadataEvents(completed(latest), completed(next))
-  const moment = { value: '', since: at, until: at, ended: at }
+  const moment = { label: '', began: at, since: at, until: at, ended: at }
   const periods = events.map((event, index): Period => ({
     ...moment,
     kind: 'metadata',
     subject: String(index).padStart(6, '0'),
-    label: JSON.stringify(event),
+    value: JSON.stringify(event),
   }))
-  if (routine > 0) periods.push({ ...moment, kind: 'routine', subject: '', label: String(routine) })
+  if (routine > 0) periods.push({ ...moment, kind: 'routine', subject: '', value: String(routine) })
   return { periods, next }
 }
 

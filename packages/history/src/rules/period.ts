@@ -1,10 +1,10 @@
 import type { HistoryEventKind } from '@restate-preflight/engine'
 
 /**
- * What periods are about. `services`: the runs of a profile have examined the services. `peak`: the magnitude of another period.
- * `routine`: a number of routine changes of the metadata. These are not events.
+ * What periods are about. `services`: the runs of a profile have examined the services. `routine`: a number of routine changes of the
+ * metadata. These two are not events.
  */
-export type PeriodKind = HistoryEventKind | 'services' | 'peak' | 'routine'
+export type PeriodKind = HistoryEventKind | 'services' | 'routine'
 
 /** The time during which a subject had the same value in all runs. */
 export interface Period {
@@ -12,13 +12,15 @@ export interface Period {
   readonly subject: string
   readonly value: string
   readonly label: string
+  /** Its start. That is `since`, unless the calls show that an outage began before that run. */
+  readonly began: number
   /** The first run that showed the value. */
   readonly since: number
   /** The last run that showed it. */
   readonly until: number
   /** The first run that showed something else; null if there is none. */
   readonly ended: number | null
-  /** The highest magnitude so far, which the label describes. Only read while a run is recorded. */
+  /** The highest magnitude so far, which the label describes. */
   readonly magnitude?: number
 }
 
@@ -32,4 +34,6 @@ export interface SubjectState {
   readonly label: string
   /** The size of an outage. */
   readonly magnitude?: number
+  /** The start of an outage, if the cluster shows it. */
+  readonly began?: number
 }

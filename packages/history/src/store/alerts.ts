@@ -1,14 +1,29 @@
+import { hourMs } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { sql } from 'kysely'
 import { parsed } from '../rules/pack.ts'
-import type { Access, Queries, StoreContext, Tables } from './database.ts'
-import type { Decision, FleetParts, NewAlert, StoredAlert, Watch, WatchedRun } from './watch.ts'
+import { listProblems, problemKinds } from '../rules/problems.ts'
+import type { Access, Queries, StoreContext } from './database.ts'
+import { periodsOf } from './periods.ts'
+import type {
+  Decision,
+  FleetParts,
+  IncidentsQuery,
+  NewAlert,
+  StoredAlert,
+  StoredIncident,
+  Watch,
+  WatchedRun,
+} from './watch.ts'
 
 /** Per cluster. A limit by number does not depend on a clock. */
 const maxAlerts = 1_000
 
-/** These are rows among the alert states, which earlier releases ignore. A new table would make them refuse the database during an update. */
-const fleetKeys = { workers: '# workers', configurations: '# configurations' } as const
+/** The ID of an alert without its revision, with the name of its table. The index `alert_by_incident` has the same expression. */
+const incidentPrefix = (table: string) => sql<string>`rtrim(${sql.ref(`${table}.id`)}, '0123456789')`
+
+/** An incident that has relapsed can be open this long after its last outage. */
+const recentMs = hourMs
 
 /** The state of `serve` in a database. */
 export const watchIn = ({ read, write }: Access): Watch => ({
@@ -16,27 +31,26 @@ export const watchIn = ({ read, write }: Access): Watch => ({
     read(({ db }) => db.selectFrom('watched_run').select(['cluster', 'schedule', 'run', 'at']).execute()),
   states: () =>
     read(async ({ db }) => {
-      const rows = await alertStateRows(db)
+      const rows = await db.selectFrom('alert_state').selectAll().execute()
       return new Map(rows.map(({ cluster, state }) => [cluster, parsed(state)]))
     }),
   change: (cluster, decide) => write((session) => changeState(session, cluster, decide)),
   changeFleet: (change) => write((session) => changeFleet(session, change)),
   now: () => read(({ db }) => timeOf(db)),
-  alerts: ({ cluster, idPrefix = '', before = Number.MAX_SAFE_INTEGER, limit }) =>
+  alerts: ({ cluster, incident, before = Number.MAX_SAFE_INTEGER, limit }) =>
     read(async (session) => {
       const rows = await session.db
         .selectFrom('alert')
         .selectAll()
         .where('position', '<', before)
         .$if(cluster !== undefined, (query) => query.where('cluster', '=', cluster ?? ''))
-        .$if(idPrefix !== '', (query) =>
-          query.where(sql`substr(id, 1, ${sql.lit(idPrefix.length)})`, '=', idPrefix),
-        )
+        .$if(incident !== undefined, (query) => query.where(incidentPrefix('alert'), '=', `${incident}-`))
         .orderBy('position', 'desc')
         .limit(limit)
         .execute()
       return rows.flatMap((row) => alertOf(session, row) ?? [])
     }),
+  incidents: (query) => read((session) => listIncidents(session, query)),
   pending: (receiver, limit) =>
     read(async (session) => {
       const rows = await session.db
@@ -70,21 +84,66 @@ export const watchIn = ({ read, write }: Access): Watch => ({
     }),
 })
 
+const listIncidents = async (
+  session: StoreContext,
+  { cluster, before = Number.MAX_SAFE_INTEGER, limit }: IncidentsQuery,
+): Promise<readonly StoredIncident[]> => {
+  const { db } = session
+  const earlier = db
+    .selectFrom('alert as earlier')
+    .select('earlier.position')
+    .where(incidentPrefix('earlier'), '=', incidentPrefix('alert'))
+    .where('earlier.position', '<', sql.ref<number>('alert.position'))
+  const firsts = await db
+    .selectFrom('alert')
+    .select(['position', incidentPrefix('alert').as('prefix')])
+    .where('position', '<', before)
+    .$if(cluster !== undefined, (query) => query.where('cluster', '=', cluster ?? ''))
+    .where((where) => where.not(where.exists(earlier)))
+    .orderBy('position', 'desc')
+    .limit(limit)
+    .execute()
+  if (firsts.length === 0) return []
+  const prefixes = firsts.map(({ prefix }) => prefix)
+  const rows = await db
+    .selectFrom('alert')
+    .selectAll()
+    .select(incidentPrefix('alert').as('prefix'))
+    .where(incidentPrefix('alert'), 'in', prefixes)
+    .orderBy('position', 'desc')
+    .execute()
+  const byPrefix = Map.groupBy(rows, ({ prefix }) => prefix)
+  return firsts.map(({ position, prefix }) => ({
+    position,
+    alerts: (byPrefix.get(prefix) ?? []).flatMap(({ prefix: _, ...row }) => alertOf(session, row) ?? []),
+  }))
+}
+
 /** Makes a new run the last one of its schedule, and changes the alert state. The order of recording counts, because clocks can be wrong. */
 export const watchRun = async (
   session: StoreContext,
   { cluster, schedule, decide }: WatchedRun,
+  recordedCluster: number,
   report: Report,
 ): Promise<void> => {
   const { db } = session
+  const previous = await db
+    .selectFrom('watched_run')
+    .select('at')
+    .where('cluster', '=', cluster)
+    .where('schedule', '=', schedule)
+    .executeTakeFirst()
   const latest = { run: report.run.id, at: Date.parse(report.run.endedAt) }
   await db
     .insertInto('watched_run')
     .values({ cluster, schedule, ...latest })
     .onConflict((conflict) => conflict.columns(['cluster', 'schedule']).doUpdateSet(latest))
     .execute()
-  if (decide !== undefined)
-    await changeState(session, cluster, (state, fleet) => decide(state, report, fleet))
+  if (decide === undefined) return
+  const from = Math.min(previous?.at ?? latest.at, latest.at) - recentMs
+  const periods = await periodsOf(db, recordedCluster, { from, kinds: problemKinds }, latest.at)
+  const record = { problems: listProblems(periods), previousRunAt: previous?.at ?? null }
+  await changeState(session, cluster, (state, fleet) => decide(state, report, fleet, record))
 }
 
 const changeState = async (
@@ -102,16 +161,13 @@ const changeState = async (
   if (stored !== undefined && before === null) damaged(`the alert state of ${cluster}`)
   const decision = decide(before, fleetIn(await fleetRows(db)))
   const state = JSON.stringify(decision.state)
-  if (state !== stored?.state) await saveState(db, cluster, state)
+  if (state !== stored?.state)
+    await db
+      .insertInto('alert_state')
+      .values({ cluster, state })
+      .onConflict((conflict) => conflict.column('cluster').doUpdateSet({ state }))
+      .execute()
   for (const alert of decision.alerts) await addAlert(db, cluster, alert)
-}
-
-const saveState = async (db: Queries, cluster: string, state: string): Promise<void> => {
-  await db
-    .insertInto('alert_state')
-    .values({ cluster, state })
-    .onConflict((conflict) => conflict.column('cluster').doUpdateSet({ state }))
-    .execute()
 }
 
 const changeFleet = async <Parts extends FleetParts>(
@@ -123,25 +179,25 @@ const changeFleet = async <Parts extends FleetParts>(
   const next = change(fleetIn(stored))
   for (const part of ['workers', 'configurations'] as const) {
     const state = JSON.stringify(next[part])
-    if (state !== stored.get(fleetKeys[part])) await saveState(db, fleetKeys[part], state)
+    if (state !== stored.get(part))
+      await db
+        .insertInto('fleet')
+        .values({ part, state })
+        .onConflict((conflict) => conflict.column('part').doUpdateSet({ state }))
+        .execute()
   }
   return next
 }
 
 const fleetRows = async (db: Queries): Promise<ReadonlyMap<string, string>> => {
-  const keys = Object.values(fleetKeys)
-  const rows = await db.selectFrom('alert_state').selectAll().where('cluster', 'in', keys).execute()
-  return new Map(rows.map(({ cluster, state }) => [cluster, state]))
+  const rows = await db.selectFrom('fleet').selectAll().execute()
+  return new Map(rows.map(({ part, state }) => [part, state]))
 }
 
 const fleetIn = (rows: ReadonlyMap<string, string>): FleetParts => ({
-  workers: parsed(rows.get(fleetKeys.workers) ?? null),
-  configurations: parsed(rows.get(fleetKeys.configurations) ?? null),
+  workers: parsed(rows.get('workers') ?? null),
+  configurations: parsed(rows.get('configurations') ?? null),
 })
-
-/** The rows with the alert states of clusters. */
-export const alertStateRows = (db: Queries): Promise<readonly Tables['alert_state'][]> =>
-  db.selectFrom('alert_state').selectAll().where('cluster', 'not in', Object.values(fleetKeys)).execute()
 
 /** SQLite returns text in UTC, without fractions of a second. */
 const timeOf = async (db: Queries): Promise<number> => {

@@ -2,6 +2,7 @@ import type { PreflightError } from '@restate-preflight/core'
 import type { Generated, Kysely } from 'kysely'
 import type { PeriodKind } from '../rules/period.ts'
 import type { RecordedRun } from './history.ts'
+import type { FleetParts } from './watch.ts'
 
 /** What differs between SQLite and PostgreSQL. */
 export interface Backend {
@@ -52,15 +53,19 @@ export interface Tables {
     subject: string
     value: string
     label: string
+    /** A reader of version 2 in PostgreSQL finds neither this column nor `magnitude`. */
+    began: number | null | undefined
     since: number
     until: number
     ended: number | null
+    magnitude: number | null | undefined
   }
   /** The fingerprint is empty if no run has read one. A reader of version 1 in PostgreSQL finds no such column. */
   latest: { cluster: number; fingerprint: string | undefined; at: number; recording: Uint8Array }
   hour: { cluster: number; hour: number; at: number; numbers: string; fingerprint: string | null }
   watched_run: { cluster: string; schedule: string; run: string; at: number }
   alert_state: { cluster: string; state: string }
+  fleet: { part: keyof FleetParts; state: string }
   alert: { position: Generated<number>; id: string; cluster: string; body: string }
   outbox: {
     alert: number

@@ -1,7 +1,7 @@
-import type { Report } from '@restate-preflight/engine'
+import { outagesInReport, type Report } from '@restate-preflight/engine'
 import { follow, knownAt } from '../rules/follow.ts'
 import type { Period } from '../rules/period.ts'
-import type { Queries } from './database.ts'
+import type { Queries, Tables } from './database.ts'
 import type { PeriodsQuery } from './history.ts'
 
 /** Changes the periods of a cluster for a run that has just been added. */
@@ -25,37 +25,29 @@ export const followRun = async (db: Queries, cluster: number, report: Report): P
     .where('since', '<=', neighbors.next ?? at)
     .where((where) => where.or([where('ended', 'is', null), where('ended', '>', at)]))
     .execute()
-  const { saved, deleted } = follow(withPeaks(around), report, neighbors)
+  const hasStarts = outagesInReport(report).some(({ since }) => since !== null)
+  const { saved, deleted } = follow(report, {
+    ...neighbors,
+    around: around.map(toPeriod),
+    endedOutages: hasStarts ? await readEndedOutages(db, cluster, at) : [],
+  })
   for (const { kind, subject, since } of deleted)
     await db
       .deleteFrom('period')
       .where((where) => where.and({ cluster, kind, subject, since }))
       .execute()
-  await savePeriods(db, cluster, saved.flatMap(rowsOf))
+  await savePeriods(db, cluster, saved)
 }
 
-/** The magnitude of a period is in a row of its own, which earlier releases ignore. A new column would make them refuse the database. */
-const rowsOf = ({ magnitude, ...period }: Period): readonly Period[] =>
-  magnitude === undefined || period.label === ''
-    ? [period]
-    : [
-        period,
-        { ...period, kind: 'peak', subject: `${period.kind} ${period.subject}`, label: String(magnitude) },
-      ]
-
-const withPeaks = (rows: readonly Period[]): readonly Period[] => {
-  const peaks = new Map(
-    rows
-      .filter(({ kind }) => kind === 'peak')
-      .map(({ subject, since, label }) => [`${subject} ${since}`, label]),
-  )
-  return rows
-    .filter(({ kind }) => kind !== 'peak')
-    .map((period) => {
-      const peak = peaks.get(`${period.kind} ${period.subject} ${period.since}`)
-      return peak === undefined ? period : { ...period, magnitude: Number(peak) }
-    })
-}
+const readEndedOutages = (db: Queries, cluster: number, at: number) =>
+  db
+    .selectFrom('period')
+    .select(({ fn }) => ['subject', fn.max('until').as('until'), fn.max<number>('ended').as('ended')])
+    .where('cluster', '=', cluster)
+    .where('kind', '=', 'outage')
+    .where('ended', '<=', at)
+    .groupBy('subject')
+    .execute()
 
 /** Both databases limit the number of values in a statement. */
 const maxRows = 1_000
@@ -69,10 +61,13 @@ export const savePeriods = async (
   for (let start = 0; start < periods.length; start += maxRows)
     await db
       .insertInto('period')
-      .values(periods.slice(start, start + maxRows).map((period) => ({ ...period, cluster })))
+      .values(
+        periods.slice(start, start + maxRows).map((period) => ({ magnitude: null, ...period, cluster })),
+      )
       .onConflict((conflict) =>
         conflict.columns(['cluster', 'kind', 'subject', 'since']).doUpdateSet(({ ref }) => ({
           label: ref('excluded.label'),
+          magnitude: ref('excluded.magnitude'),
           until: ref('excluded.until'),
           ended: ref('excluded.ended'),
         })),
@@ -88,7 +83,6 @@ export const periodsOf = async (
   until: number,
 ): Promise<readonly Period[]> => {
   const periods = await periodsIn(db, cluster)
-    .where('kind', '!=', 'peak')
     .where('since', '<=', until)
     .where((where) => where.or([where('until', '>=', from), where('ended', '>', from)]))
     .$if(kinds !== undefined, (query) => query.where('kind', 'in', kinds ?? []))
@@ -96,11 +90,15 @@ export const periodsOf = async (
     .orderBy('kind')
     .orderBy('subject')
     .execute()
-  return periods.map((period) => knownAt(period, until))
+  return periods.map((row) => knownAt(toPeriod(row), until))
 }
 
 const periodsIn = (db: Queries, cluster: number) =>
-  db
-    .selectFrom('period')
-    .select(['kind', 'subject', 'value', 'label', 'since', 'until', 'ended'])
-    .where('cluster', '=', cluster)
+  db.selectFrom('period').selectAll().where('cluster', '=', cluster)
+
+/** A reader does not migrate PostgreSQL. A row of version 2 has no start, and keeps a change of the metadata in its label. */
+const toPeriod = ({ cluster: _, began, magnitude, ...row }: Tables['period']): Period => {
+  if (began != null) return { ...row, began, ...(magnitude != null && { magnitude }) }
+  const isChange = row.kind === 'metadata' || row.kind === 'routine'
+  return { ...row, began: row.since, ...(isChange && { value: row.label, label: '' }) }
+}

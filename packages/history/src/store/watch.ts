@@ -1,4 +1,5 @@
 import type { Report } from '@restate-preflight/engine'
+import type { Problem } from '../rules/problems.ts'
 
 /** What `serve` keeps besides the runs. All processes with the same history share it. `cluster` is the name by which `serve` knows a cluster. */
 export interface Watch {
@@ -14,6 +15,8 @@ export interface Watch {
   now(): Promise<number>
   /** Alerts, the newest first. To continue a list, pass the position of its last alert as `before`. */
   alerts(query: AlertsQuery): Promise<readonly StoredAlert[]>
+  /** Incidents with their alerts, the last opened first. To continue a list, pass the position of its last incident as `before`. */
+  incidents(query: IncidentsQuery): Promise<readonly StoredIncident[]>
   /** The alerts that a receiver has not accepted yet, the oldest first. */
   pending(receiver: string, limit: number): Promise<readonly PendingAlert[]>
   /** Removes alerts from the outbox of a receiver. */
@@ -30,7 +33,15 @@ export interface WatchedRun {
    * Receives the alert state, null at first, and the report with the history of its findings. It is not called if the run is already
    * recorded.
    */
-  readonly decide?: (state: unknown, report: Report, fleet: FleetParts) => Decision
+  readonly decide?: (state: unknown, report: Report, fleet: FleetParts, record: ProblemRecord) => Decision
+}
+
+/** What the history has about the problems of a cluster after a run. */
+export interface ProblemRecord {
+  /** Those that were seen or have ended since an hour before `previousRunAt`. */
+  readonly problems: readonly Problem[]
+  /** The run of the same schedule before this one; null if there is none. */
+  readonly previousRunAt: number | null
 }
 
 /** What is stored about the processes that share a history, as plain JSON; null at first. A part is only written when it changes. */
@@ -46,7 +57,7 @@ export interface Decision {
 }
 
 export interface NewAlert {
-  /** An alert with a known ID is not added again. */
+  /** `INCIDENT-REVISION`. An alert with a known ID is not added again. */
   readonly id: string
   readonly body: object
   /** Whose outbox it enters. These names are stored, so they must not contain secrets. */
@@ -59,6 +70,13 @@ export interface StoredAlert {
   readonly id: string
   readonly cluster: string
   readonly body: object
+}
+
+export interface StoredIncident {
+  /** The position of its first alert. */
+  readonly position: number
+  /** The newest first. */
+  readonly alerts: readonly StoredAlert[]
 }
 
 export interface PendingAlert extends StoredAlert {
@@ -81,11 +99,14 @@ export interface LatestRun {
   readonly at: number
 }
 
-export interface AlertsQuery {
+export interface IncidentsQuery {
   /** Default: all clusters. */
   readonly cluster?: string | undefined
-  /** Only the alerts whose ID starts with this text. */
-  readonly idPrefix?: string
   readonly before?: number | undefined
   readonly limit: number
+}
+
+export interface AlertsQuery extends IncidentsQuery {
+  /** Only the alerts of this incident. */
+  readonly incident?: string
 }

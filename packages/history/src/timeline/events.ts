@@ -24,7 +24,7 @@ export const eventsOf = (periods: readonly Period[], from: number): readonly Tim
   const registeredAt = new Map(registrationsIn(periods, 0).map(({ value, since }) => [value, since]))
   for (const period of periods.toSorted(byStartAndKind)) {
     const { kind, subject, value, since } = period
-    if (kind === 'services' || kind === 'deployment' || kind === 'peak' || kind === 'routine') continue
+    if (kind === 'services' || kind === 'deployment' || kind === 'routine') continue
     const before = latest.get(`${kind} ${subject}`)
     latest.set(`${kind} ${subject}`, period)
     if (kind === 'cluster' || kind === 'node') {
@@ -63,7 +63,7 @@ export const registrationsIn = (periods: readonly Period[], from: number): reado
       if (registration === null || at <= from) return []
       const event = eventOf(
         'deployment',
-        { ...period, since: at, until: at, ended: at },
+        { ...period, began: at, since: at, until: at, ended: at },
         registration.deployment,
       )
       return [{ ...event, registration, runAt: period.since }]
@@ -71,7 +71,7 @@ export const registrationsIn = (periods: readonly Period[], from: number): reado
 
 /** The event of a period of the kind `metadata`; none if it is damaged. */
 export const changeIn = (period: Period): readonly TimedEvent[] => {
-  const change = parsed<MetadataEvent>(period.label)
+  const change = parsed<MetadataEvent>(period.value)
   if (change === null) return []
   return [{ ...eventOf('metadata', period, describeChange(change)), node: null, change }]
 }
@@ -112,7 +112,7 @@ const eventOf = (kind: HistoryEventKind, period: Period, value: string): TimedEv
   node: nodeOf(period),
   value,
   before: null,
-  since: instantOf(period.since),
+  since: instantOf(period.began),
   lastSeenAt: instantOf(period.until),
   until: period.ended === null ? null : instantOf(period.ended),
   runAt: period.since,

@@ -49,7 +49,7 @@ export const historyReport = async (
     omitted: all.length - events.length,
     routineChanges: periods
       .filter(({ kind, since }) => kind === 'routine' && since < before)
-      .reduce((sum, { label }) => sum + Number(label), 0),
+      .reduce((sum, { value }) => sum + Number(value), 0),
     runs: runs
       .slice(0, runCount)
       .toReversed()

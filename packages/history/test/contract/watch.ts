@@ -120,8 +120,14 @@ export const describeWatch = ({ newLocation }: TestBackend) =>
       await using history = await openHistory(await newLocation())
       const alerts = ['a_-1', 'ab-1', 'a_-2', 'a_b-1'].map((id) => ({ id, body: {}, receivers: [] }))
       await history.watch.change('shop', () => ({ state: {}, alerts }))
-      const found = await history.watch.alerts({ idPrefix: 'a_-', limit: 9 })
+      const found = await history.watch.alerts({ incident: 'a_', limit: 9 })
       expect(found.map(({ id }) => id)).toEqual(['a_-2', 'a_-1'])
+      const [last, ...earlier] = await history.watch.incidents({ limit: 9 })
+      const idsOf = ({ alerts }: { alerts: readonly { id: string }[] }) => alerts.map(({ id }) => id).join()
+      expect([last ?? expect.unreachable(), ...earlier].map(idsOf)).toEqual(['a_b-1', 'ab-1', 'a_-2,a_-1'])
+      expect(await history.watch.incidents({ cluster: 'shop', before: last?.position, limit: 1 })).toEqual([
+        earlier[0],
+      ])
     })
 
     it('lists the last 1,000 alerts of a cluster in pages', async () => {

@@ -27,7 +27,7 @@ const maxAlerts = 100
 const maxEvents = 20
 
 export const readIncident = async ({ watch }: History, incident: string): Promise<RecordedIncident> => {
-  const stored = await watch.alerts({ idPrefix: `${incident}-`, limit: maxAlerts })
+  const stored = await watch.alerts({ incident, limit: maxAlerts })
   const [last] = stored
   return {
     alerts: stored.map(({ body }) => body as Alert),

@@ -3,7 +3,7 @@ import { elapsed, elapsedToSecond } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { glyph, html, type Markup, namesOf, nodeMark, section } from '@restate-preflight/reporters/page'
 import type { Alert } from '../alerts/alert.ts'
-import type { Availability } from '../availability.ts'
+import type { Availabilities } from '../availability.ts'
 import type { ClusterSummary } from '../summary.ts'
 import type { DashboardTimeline } from '../timeline.ts'
 import { eventList } from './events.ts'
@@ -32,14 +32,19 @@ export const timelineSection = (
     eventsOf(timeline, summary.name, last, alerts),
   )
 
-const availabilityOf = ({ percent, checkedSeconds, unavailableSeconds }: Availability): Markup =>
+const availabilityOf = (availability: Availabilities): Markup =>
   html`<p class="availability">
-    <strong>${percent}% available</strong>
-    <span class="faint">
-      in ${elapsed(checkedSeconds * 1_000)} of
-      checks${unavailableSeconds === 0 ? null : `, with outages for ${elapsedToSecond(unavailableSeconds * 1_000)}`}
-    </span>
+    <strong>${availability.percent}% available</strong>
+    <span class="faint"
+      >in ${elapsed(availability.checkedSeconds * 1_000)} of checks${describeOutages(availability)}</span
+    >
   </p>`
+
+const describeOutages = ({ unavailableSeconds, outageSeconds }: Availabilities): string => {
+  const checked = elapsedToSecond(unavailableSeconds * 1_000)
+  if (outageSeconds === undefined) return unavailableSeconds === 0 ? '' : `, with outages for ${checked}`
+  return `, with outages for at most ${elapsedToSecond(outageSeconds * 1_000)}. Only the checked part counts.`
+}
 
 const lanesOf = (
   timeline: DashboardTimeline,

@@ -10,7 +10,7 @@ export interface OutageReport {
   readonly effect: string
   /** IDs of the nodes that cause it. */
   readonly nodes: readonly string[]
-  /** When it began; null if the cluster does not show it. */
+  /** When it began; null if the cluster does not show it. With a history, it stays the same in all runs that show the outage. */
   readonly since: Instant | null
   /** Set for the kind `handler`. */
   readonly service?: string
@@ -18,6 +18,8 @@ export interface OutageReport {
   readonly deployment?: string | null
   /** Set if all calls of the handler are affected. */
   readonly affectsAll?: true
+  /** Set if the run ended before the outage had lasted long enough to count. It then has no finding. */
+  readonly isUnconfirmed?: true
   /** Missing in reports of earlier versions. */
   readonly level?: OutageLevel | undefined
 }

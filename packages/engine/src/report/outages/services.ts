@@ -27,16 +27,21 @@ export const serviceOutages = (observations: Observations): readonly OutageRepor
     ...handlers.map((outage) => ({
       kind: outage.kind,
       ...handlersWording([outage], drafts, observations),
-      since: Number.isFinite(outage.seconds)
-        ? instantOf(Date.parse(observations.snapshot.endedAt) - outage.seconds * 1_000)
-        : null,
+      since: findStart(outage, observations),
       service: outage.service,
       handler: outage.handler,
       deployment: outage.deployment,
       ...(outage.share?.failed === outage.share?.calls && { affectsAll: true as const }),
+      ...(!outage.hasLasted && { isUnconfirmed: true as const }),
       level: outage.level,
     })),
   ]
+}
+
+/** Calls that arrive a moment before a release can run on its code. Their outage still begins with the release. */
+const findStart = ({ seconds, release }: HandlerOutage, { snapshot }: Observations): string | null => {
+  const age = Math.min(seconds, release?.ageSeconds ?? Infinity)
+  return Number.isFinite(age) ? instantOf(Date.parse(snapshot.endedAt) - age * 1_000) : null
 }
 
 /** The first outage of a handler together with those of the same kind, for the headline. */
