@@ -11,6 +11,7 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
       'health/members-sound stalling-disk',
       'health/members-sound stuck',
       'health/roles-ready role-missing',
+      'health/weak-nodes-spared slow',
     ],
   },
   {
@@ -22,7 +23,11 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
   },
   {
     reason: 'The finding is only tested with made-up counters, and its advice is where to look',
-    findings: ['health/members-sound all-requests-slow', 'health/members-sound disk-not-measured'],
+    findings: [
+      'health/members-sound all-requests-slow',
+      'health/members-sound disk-not-measured',
+      'health/weak-nodes-spared stuck',
+    ],
   },
   {
     reason: 'No action is needed, or the advice is only what to avoid',

@@ -24,12 +24,16 @@ it.skipIf(skip)(
       return `${stdout.replaceAll(/\s+/g, ' ')} exit ${exitCode}`
     }
 
-    const [answer, found] = await Promise.all([
+    const [answer, found, gate] = await Promise.all([
       run('can-i', 'stop', 'n2'),
       run('check', 'health/members-sound'),
+      run('gate', 'maintenance'),
     ])
     expect(answer).toMatch(/Not now.*wait for the disk of n3.* exit 4$/)
     expect(found).toMatch(/MEDIUM The disk of n3 /)
+    expect(gate).toMatch(
+      /HIGH If another node stops, writes wait for the disk of n3 .*can-i restart N3.* exit 1$/,
+    )
     expect(await run('can-i', 'stop', 'n3', '--wait', '2m')).toMatch(/ exit 0$/)
   },
 )

@@ -65,6 +65,7 @@ export { hasAbility, isBefore, minorOf, releasesOfMinor, versionsWith } from './
 export type { Ability } from './versions/release.ts'
 export { releases } from './versions/releases.ts'
 export { rejectedDeployments } from './versions/service-protocol.ts'
+export { findNeededSlowNode, findNeededStuckMember, type NeededSlowNode } from './what-if/weak-nodes.ts'
 export { isLeaving } from './what-if/kept-out.ts'
 export { remediesFor, segmentAfter, unfreezeElections } from './what-if/index.ts'
 export { listNodes } from './snapshot/node-names.ts'

@@ -43,6 +43,7 @@ import { snapshotsTaken } from './checks/snapshots-taken/snapshots-taken.ts'
 import { storageNotStalled } from './checks/storage-not-stalled/storage-not-stalled.ts'
 import { survivesNodeLoss } from './checks/survives-node-loss/survives-node-loss.ts'
 import { trimmedLogsHaveSnapshots } from './checks/trimmed-logs-have-snapshots/trimmed-logs-have-snapshots.ts'
+import { weakNodesSpared } from './checks/weak-nodes-spared/weak-nodes-spared.ts'
 import { membersSound } from './checks/members-sound/members-sound.ts'
 
 /** Whether the parts of the cluster work now. */
@@ -92,6 +93,7 @@ export default definePlugin(
     nodesStayUp,
     noRestartLoop,
     membersSound,
+    weakNodesSpared,
     leadersStay,
     limitsAreDistant,
   ],

@@ -8,10 +8,15 @@ import {
   without,
   working,
 } from '@restate-preflight/core'
-import { isHidden, type LargestSets, largestSets, listNodes } from '@restate-preflight/core/host'
+import {
+  isHidden,
+  type LargestSets,
+  largestSets,
+  listNodes,
+  quorumsWithoutSlow,
+} from '@restate-preflight/core/host'
 import { type Judged, noDetails } from '../question/question.ts'
 import type { Modelled } from '../question/situation.ts'
-import { quorumsWithoutSlow } from './weak-members.ts'
 
 /** The answer depends on nodes that may be down, or only cut off from this machine. */
 export const nodeHidden = ({ parts, effect }: Modelled): Judged | null => {

@@ -3,30 +3,17 @@
  * @packageDocumentation
  */
 
-import {
-  type Action,
-  agree,
-  assuming,
-  type ClusterParts,
-  type Component,
-  logWithId,
-  nodeKey,
-  preflight,
-  without,
-  writeQuorum,
-} from '@restate-preflight/core'
-import { slownessText } from '@restate-preflight/core/helpers'
-import { listNodes, toAction } from '@restate-preflight/core/host'
-import type { Slowness } from '@restate-preflight/core/model'
+import { type Action, agree, nodeKey, preflight, without } from '@restate-preflight/core'
+import { findNeededSlowNode, findNeededStuckMember, slownessText } from '@restate-preflight/core/helpers'
+import { listNodes, quorumsWithoutSlow, toAction } from '@restate-preflight/core/host'
 import { type Judged, noDetails } from '../question/question.ts'
 import type { Modelled } from '../question/situation.ts'
 
 /** The quorum of the store would need a member that applies no entries. */
 export const memberStuck = ({ parts, effect }: Modelled): Judged | null => {
-  const needed = effect.dependsOn.filter(({ subsystem }) => subsystem === 'metadata').map(({ node }) => node)
-  const stuck = parts.members?.find(({ node, state }) => state === 'stuck' && needed.includes(node))
-  if (stuck === undefined) return null
-  const name = parts.nameOf(stuck.node)
+  const stuck = findNeededStuckMember(parts, effect)
+  if (stuck === null) return null
+  const name = parts.nameOf(stuck)
   const reason = `the metadata store would accept no writes, because its member ${name} is stuck`
   return {
     ...noDetails,
@@ -40,11 +27,9 @@ export const memberStuck = ({ parts, effect }: Modelled): Judged | null => {
 
 /** A quorum of the store or of a log would need a slow member. Slow members can always stop, so this never blocks every node. */
 export const memberSlow = ({ parts, components, question }: Modelled): Judged | null => {
-  const slow = slowNodes(parts)
-  if (question.nodes.isSubsetOf(slow)) return null
-  const { blockers, dependsOn } = without(quorumsWithoutSlow(parts, components), question.nodes)
-  const [id, slowness] = [...slow].find(([own]) => dependsOn.some(({ node }) => node === nodeKey(own))) ?? []
-  if (id === undefined || slowness === undefined) return null
+  const slow = findNeededSlowNode(parts, components, question.nodes)
+  if (slow === null) return null
+  const { id, slowness, blockers } = slow
   const part = `the ${slowness.cause} of ${parts.nameOf(id)}`
   const reason = `writes would wait for ${part}, which takes ${slownessText(slowness)}`
   return {
@@ -81,33 +66,6 @@ const whyUnmeasured = {
   'no-samples': 'not measured: no recent write was seen',
   'no-statistics': 'not measured: the statistics of RocksDB are off',
 } as const
-
-/** The quorums that writes wait for, in which slow nodes are not ready. None if no node is slow. */
-export const quorumsWithoutSlow = (
-  parts: ClusterParts,
-  components: readonly Component[],
-  slow: ReadonlySet<number> = new Set(slowNodes(parts).keys()),
-): readonly Component[] => {
-  if (slow.size === 0) return []
-  const quorums = components.flatMap((component): Component | [] => {
-    if (component.subsystem !== 'logs') return component.subsystem === 'metadata' ? component : []
-    const tail = logWithId(parts.logs, component.ids[0] ?? '')?.chain.at(-1)?.loglet
-    // Sealing a segment can need more nodes than writing to it, but waits for them only once.
-    const canWrite = (ready: Component['uses']): boolean =>
-      tail?.kind === 'replicated' &&
-      writeQuorum({ ...tail, nodesConfiguration: parts.configuration, ready }).reached
-    return { ...component, fails: (nodes) => (canWrite(nodes) ? null : component.fails(nodes)) }
-  })
-  return assuming(quorums, slow, 'arriving')
-}
-
-const slowNodes = ({ configuration, members = [] }: ClusterParts): ReadonlyMap<number, Slowness> =>
-  new Map(
-    configuration.nodes.flatMap(({ id }) => {
-      const slowness = members.find(({ node }) => node === nodeKey(id))?.slowness
-      return slowness == null ? [] : [[id, slowness] as const]
-    }),
-  )
 
 const repair = (name: string): Action =>
   toAction({

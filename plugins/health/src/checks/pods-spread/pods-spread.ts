@@ -13,6 +13,7 @@ import {
 } from '@restate-preflight/core'
 import { kubectl } from '@restate-preflight/core/helpers'
 import type { PodView } from '@restate-preflight/core/model'
+import { partFacts, readParts } from '../../cluster-parts.ts'
 
 const moveOnePod = {
   text: 'The change replaces the pods, one at a time. A pod only moves if its volume can be attached in the new place. To see where they run:',
@@ -23,18 +24,7 @@ export const podsSpread = defineCheck({
   id: 'health/pods-spread',
   should: 'no Kubernetes node or zone runs so many pods that its loss stops the cluster',
   tags: ['nodes', 'kubernetes'],
-  facts: {
-    pods: facts.pods,
-    configuration: facts.nodesConfiguration,
-    table: facts.partitionTable,
-    logs: facts.logs,
-    epochs: facts.epoch,
-    views: facts.clusterState,
-    servers: facts.metadataServer,
-    idents: facts.ident,
-    trimPoints: facts.trimPoint,
-    settings: facts.settings,
-  },
+  facts: { pods: facts.pods, ...partFacts },
   absence: { handled: ['pods'], spared: ['idents', 'servers', 'views', 'trimPoints', 'settings'] },
   settleMs: 0,
   required: false,
@@ -65,27 +55,14 @@ export const podsSpread = defineCheck({
     },
   },
   run(context) {
-    const { look, available, lifecycle, nameOf, report, unknown, notApplicable } = context
+    const { look, report, unknown, notApplicable } = context
     const read = look('pods')
     if (read.status === 'unavailable')
       return read.error.code === 'RP6003'
         ? notApplicable('the cluster was not read through Kubernetes: use --namespace')
         : unknown(read.error)
-    const { configuration, table, logs, epochs } = context.facts
-    const parts = {
-      configuration,
-      table,
-      logs,
-      epochs,
-      trimPoints: available('trimPoints'),
-      settings: available('settings'),
-      views: available('views'),
-      servers: available('servers'),
-      identOf: (node: string) => look('idents', node),
-      nameOf,
-      lifecycle,
-    }
-    const ids = new Map(configuration.nodes.map(({ id }) => [nodeKey(id), id]))
+    const parts = readParts(context)
+    const ids = new Map(parts.configuration.nodes.map(({ id }) => [nodeKey(id), id]))
     // The placement is the same while a node is down, which other checks report.
     const components = working(assuming(componentsOf(parts), new Set(ids.values()), 'ready'))
     const { pods, error } = read.value

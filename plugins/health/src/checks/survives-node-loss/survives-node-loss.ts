@@ -5,7 +5,6 @@ import {
   type Component,
   componentsOf,
   defineCheck,
-  facts,
   type FindingDetails,
   isOutOfReach,
   isSilence,
@@ -27,6 +26,7 @@ import {
   roleIsNotReady,
   storageIsLost,
 } from '../../causes.ts'
+import { partFacts, readParts } from '../../cluster-parts.ts'
 import { nodesWithDataLoss, repairedConfiguration } from '../../log-tail.ts'
 
 export const survivesNodeLoss = defineCheck({
@@ -34,17 +34,7 @@ export const survivesNodeLoss = defineCheck({
   should: 'the cluster keeps working if any single node stops',
   tags: ['nodes', 'partitions', 'logs', 'metadata'],
   severity: 'high',
-  facts: {
-    configuration: facts.nodesConfiguration,
-    table: facts.partitionTable,
-    logs: facts.logs,
-    epochs: facts.epoch,
-    views: facts.clusterState,
-    servers: facts.metadataServer,
-    idents: facts.ident,
-    trimPoints: facts.trimPoint,
-    settings: facts.settings,
-  },
+  facts: partFacts,
   absence: { judged: ['idents'], spared: ['servers', 'views', 'trimPoints', 'settings'] },
   settleMs: 6_000,
   messages: {
@@ -87,8 +77,9 @@ export const survivesNodeLoss = defineCheck({
       fix: [unfreezeElections('{partition}')],
     },
   },
-  run({ facts, look, available, lifecycle, nameOf, report, unknown }) {
-    const { configuration, table, logs } = facts
+  run(context) {
+    const { facts, look, nameOf, report, unknown } = context
+    const { configuration, table } = facts
     const [only, ...others] = configuration.nodes
     if (only !== undefined && others.length === 0)
       return report('single-node', { node: nodeKey(only.id) }, { severity: 'info' })
@@ -97,19 +88,7 @@ export const survivesNodeLoss = defineCheck({
       if (ident.status === 'unavailable' && !isSilence(ident.error) && !isOutOfReach(ident.error))
         return unknown(ident.error)
     }
-    const parts: ClusterParts = {
-      configuration,
-      table,
-      logs,
-      epochs: facts.epochs,
-      trimPoints: available('trimPoints'),
-      settings: available('settings'),
-      views: available('views'),
-      servers: available('servers'),
-      identOf: (node) => look('idents', node),
-      nameOf,
-      lifecycle,
-    }
+    const parts = readParts(context)
     // Others report what is broken. What may work is unknown, not broken.
     const components = working(callComponents(parts), new Set(['ready', 'arriving', 'unknown']))
     let repaired: ReturnType<typeof repairedParts> | undefined
