@@ -15,7 +15,7 @@ import {
 } from '@restate-preflight/core/host'
 import { type BanHistory, withDeadline } from '@restate-preflight/engine'
 import { historyName, historyReader, openHistory } from '@restate-preflight/history'
-import { clusterOf } from './recorder.ts'
+import { clusterOf, listSameClusters } from './recorder.ts'
 
 /** The last run, which another process provides instead of its history. */
 export interface SharedRun {
@@ -84,7 +84,8 @@ const openAndRead = async (
 ): Promise<LastRun | null> => {
   await using history = await openHistory(location, { readOnly: true, signal, busyTimeoutMs: timeoutMs })
   const fingerprint = valueOf(snapshot, facts.nodesConfiguration)?.clusterFingerprint ?? null
-  const cluster = await clusterOf(history, settings.cluster, snapshot)
+  const [latest] = await listSameClusters(history, snapshot)
+  const cluster = latest ?? (await clusterOf(history, settings.cluster, snapshot))
   if (cluster === undefined) return null
   const earlier = await history.latest(cluster.id, { fingerprint, onDamage: rethrow })
   const own = keepIfOwn(earlier, snapshot, historyName(location))

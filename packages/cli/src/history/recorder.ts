@@ -112,6 +112,10 @@ export const recorderIn = (
   const earlierOf = onceFor(({ id }, fingerprint) =>
     history.latest(id, { fingerprint, onDamage: (error) => (damage = error) }),
   )
+  const findCompared = async (snapshot: Snapshot): Promise<RecordedCluster | undefined> => {
+    const own = await clusterOf(history, settings.cluster, snapshot)
+    return own?.fingerprint == null ? ((await listSameClusters(history, snapshot))[0] ?? own) : own
+  }
   const historyOf = onceFor((cluster) =>
     readHistory(history, cluster, { now: Date.now(), diskCapacityBytes: settings.diskCapacityBytes }),
   )
@@ -121,7 +125,7 @@ export const recorderIn = (
       collect: async (request) => {
         const snapshot = await source.collect(request)
         const recorded = await attempt(async () => {
-          const cluster = await clusterOf(history, settings.cluster, snapshot)
+          const cluster = await findCompared(snapshot)
           if (cluster === undefined) return snapshot
           const earlier = await earlierOf(cluster, snapshot)
           const compared = earlier === null ? snapshot : withEarlierSnapshot(snapshot, earlier)
@@ -135,7 +139,7 @@ export const recorderIn = (
     recordedOf: (snapshot) => attempt(() => clusterOf(history, settings.cluster, snapshot)),
     record: async (result, checks) => {
       const report = await attempt(async () => {
-        const cluster = await clusterOf(history, settings.cluster, result.recording)
+        const cluster = await findCompared(result.recording)
         const earlier = cluster === undefined ? null : await earlierOf(cluster, result.recording)
         if (earlier === null) return history.record({ ...result, watched })
         // With `--since`, the run was compared with a file, which does not know what earlier runs have seen.
@@ -173,6 +177,21 @@ export const clusterOf = (
     address: identifyingAddress(snapshot) ?? snapshot.adminUrl ?? null,
     label: configuration?.clusterName ?? null,
   })
+}
+
+/**
+ * The recorded clusters that are the cluster of a snapshot, whatever a configuration has called them. The last checked comes first. A copy
+ * from a backup has the same fingerprint, but other nodes.
+ */
+export const listSameClusters = async (
+  history: History,
+  snapshot: Snapshot,
+): Promise<readonly RecordedCluster[]> => {
+  const fingerprint = valueOf(snapshot, facts.nodesConfiguration)?.clusterFingerprint
+  if (fingerprint == null) return []
+  const isHere = (address: string): boolean => snapshot.nodes.some((node) => node.address === address)
+  const clusters = await history.clusters()
+  return clusters.filter((one) => one.fingerprint === fingerprint && one.addresses.some(isHere))
 }
 
 /** Reads something about a cluster only once, so that all snapshots of a run are compared with the same data. */
