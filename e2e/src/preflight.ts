@@ -50,6 +50,7 @@ export interface Report {
       readonly nextSteps: readonly Action[]
       readonly settling: boolean
     }
+    readonly metadata: { readonly leader: string | null } | null
     readonly partitions: {
       readonly count: number
       readonly led: number | null

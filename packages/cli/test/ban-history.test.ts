@@ -1,9 +1,8 @@
 import { resolveSettings } from '@restate-preflight/config'
 import type { Config } from '@restate-preflight/core'
-import { findBanHistory } from '@restate-preflight/engine/parts'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
-import { withBanHistory } from '../src/history/ban-history.ts'
+import { openBanHistory } from '../src/history/ban-history.ts'
 import { createCommands } from './every-command.ts'
 import { temporaryFolder } from './folder.ts'
 
@@ -11,15 +10,8 @@ import { temporaryFolder } from './folder.ts'
 const comparing = (config: Config, live = true) => {
   const loaded = { config, file: null, directory: '/etc/acme', origin: 'none', source: null } as const
   const settings = resolveSettings({ flags: {}, env: {}, config: loaded })
-  const cluster = {
-    live,
-    collect: async () => clusterBuilder().build(),
-    [Symbol.asyncDispose]: async () => {},
-  }
-  const source = withBanHistory(cluster, { settings, config, checks: [] })
-  return async () =>
-    findBanHistory(await source.collect({ needs: new Set(), signal: new AbortController().signal }))
-      ?.comparison
+  const history = openBanHistory({ live }, { settings, config, checks: [] })
+  return async () => (await history?.read(clusterBuilder().build(), new AbortController().signal))?.comparison
 }
 
 it('compares nothing if no history is named and the default one is missing', async () => {

@@ -111,8 +111,8 @@ export type { MetadataEvent } from './report/history-report.ts'
 export type { MetadataStoreReport } from './report/overview/index.ts'
 export { matchesSelector } from './select/plan.ts'
 export {
-  attachBanHistory,
   type BanHistory,
+  type BanHistorySource,
   describeComparison,
   type HistoryComparison,
 } from './select/ban-history.ts'

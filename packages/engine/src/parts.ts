@@ -8,7 +8,7 @@ export { type Decide, type Done, done, type Moment, type Next, type NextRead } f
 export { drive, type DriveInput } from './drive/drive.ts'
 export { repeatUntil } from './drive/repeat-until.ts'
 export type { ReadRequest, TimedRead, Timeline } from './drive/timeline.ts'
-export { findBanHistory, findComparisonError, findMissingComparison } from './select/ban-history.ts'
+export { findComparisonError } from './select/ban-history.ts'
 export { repeatAfterStrayError } from './judge/stray-errors.ts'
 export { withoutExplained } from './judge/explained.ts'
 export { draftsIn, type JudgedPlan, judgeSnapshot } from './judge/judge.ts'
@@ -24,7 +24,7 @@ export { isInDoubt } from './run/confirm/doubt.ts'
 export { fullRequest } from './run/decide/requests.ts'
 export { overdueViews } from './run/overdue-views.ts'
 export { silentNodes } from './run/sightings.ts'
-export { checksFor, listGuards, planOnlyForBans } from './select/plan.ts'
+export { listGuards } from './select/plan.ts'
 export { shortList } from './short-list.ts'
 export { everyRunReads } from './source.ts'
 export { type Blocker, exitCodeByAnswer } from './report/steps/answer.ts'
@@ -35,6 +35,14 @@ export { whyCallsWait } from './wait/not-serving.ts'
 export { coverOf } from './waive/cover.ts'
 export { holdingIn } from './report/waivers-in-use.ts'
 export { guardsAmong } from './report/restart-ban.ts'
-export type { RestartDoubt } from './report/judge-restarts.ts'
+export {
+  acceptsNoHistory,
+  isForbidden,
+  judgeRestarts,
+  nameBanToAccept,
+  type RestartAnswer,
+  type RestartEvidence,
+  type RestartGap,
+} from './report/judge-restarts.ts'
 export type { RestartBan } from './report/restart-ban.ts'
-export { listComparingGuards } from './run/ban-search.ts'
+export { listComparingGuards, searchBans } from './run/ban-search.ts'

@@ -37,6 +37,7 @@ export interface Scene extends Partial<Objects> {
   readonly restate?: ClusterBuilder
   /** In place of `restate`. */
   readonly source?: Awaited<ReturnType<Guard['openCluster']>>
+  readonly openHistory?: Guard['openHistory']
   readonly approvals?: readonly PodEntry[]
   readonly settings?: Partial<GuardSettings>
   /** What the node of restate-0 replies when it is asked alone. The last reply repeats. */
@@ -54,6 +55,7 @@ export const guardIn = ({ restate = cluster(), ...scene }: Scene): Omit<Guard, '
   return {
     settings: { ...settings, ...scene.settings },
     openCluster: async () => scene.source ?? source,
+    ...(scene.openHistory && { openHistory: scene.openHistory }),
     askNode: async (address) => {
       const other = [1, 2].find((ordinal) => address === fabricAddressOf(pod(ordinal)))
       if (other !== undefined) return scene.otherReplies?.[other] ?? { hasJoined: true }

@@ -1,3 +1,4 @@
+import type { Finding } from '@restate-preflight/core'
 import { lifecycleOf } from '@restate-preflight/core/host'
 import type { ClusterBuilder } from '@restate-preflight/testkit'
 import type { Asked } from '../src/can-i/ask.ts'
@@ -15,9 +16,7 @@ export const answerFor = (
   const situation = situationOf({
     snapshot,
     lifecycle: lifecycleOf(snapshot),
-    danger: null,
-    doubt: null,
-    uncompared: null,
+    evidence: { ban: null, gaps: [] },
     question,
     earlier: null,
     startedMs: Date.parse(snapshot.endedAt),
@@ -25,6 +24,24 @@ export const answerFor = (
     ...asking,
   })
   return { ...applyRules(situation), situation }
+}
+
+/** A reading in which these checks forbid restarts. */
+export const bannedBy = (...checks: readonly string[]): Pick<Asking, 'evidence'> => {
+  const finding = { summary: 'A value is damaged', actions: [], targets: [], confirmation: 'confirmed' }
+  const ban = {
+    finding: finding as unknown as Finding,
+    checks,
+    unwaived: checks,
+    keys: [],
+    isConfirmed: true,
+  }
+  return { evidence: { ban, gaps: [] } }
+}
+
+/** A reading in which a check that can forbid restarts has no result. */
+export const withoutResult: Pick<Asking, 'evidence'> = {
+  evidence: { ban: null, gaps: [{ cause: 'no-result', check: 'acme/a' }] },
 }
 
 /** The answer of one rule, whatever the rules before it say; null if it has none. */

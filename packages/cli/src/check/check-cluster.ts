@@ -10,9 +10,8 @@ import {
   runChecks,
   type WaiverSet,
 } from '@restate-preflight/engine'
-import { listGuards } from '@restate-preflight/engine/parts'
 import { describeCustomChecks } from '../plugins/custom-results.ts'
-import { withBanHistory, withHistoryForAdvice } from '../history/ban-history.ts'
+import { openHistoryOfRun } from '../history/ban-history.ts'
 import type { Recorder } from '../history/recorder.ts'
 import { type Judging, judgingOf } from './judging.ts'
 import { throughKnownNodes } from '../connect/known-nodes.ts'
@@ -23,7 +22,7 @@ import type { OpenSource } from '../connect/disposable-source.ts'
 
 export interface CheckClusterInput extends Pick<
   RunInput,
-  'also' | 'isFrequent' | 'signal' | 'onPause' | 'untilPassed'
+  'also' | 'isFrequent' | 'signal' | 'clock' | 'onPause' | 'untilPassed'
 > {
   readonly settings: Settings
   readonly prepared: Prepared
@@ -49,7 +48,7 @@ export interface CheckClusterInput extends Pick<
 /** Checks a cluster and records the run. The report of a recorded run has the history of its findings. */
 export const checkCluster = async (input: CheckClusterInput): Promise<RunResult> => {
   const { settings, prepared, waivers, tool, earlier, progress, shouldRecord = () => true } = input
-  await using opened = await openForRun(input)
+  await using opened = await input.open()
   await using recorder = input.openRecorder?.()
   await using reached =
     recorder &&
@@ -65,11 +64,14 @@ export const checkCluster = async (input: CheckClusterInput): Promise<RunResult>
     ...judgingOf(settings, prepared, waivers, tool),
     policy,
     source: earlier === undefined ? source : comparedWith(source, earlier),
+    // A recorded run is compared anyway.
+    history: recorder === undefined ? openHistoryOfRun(opened, settings, prepared) : undefined,
     findHistoryError: recorder && (() => recorder.error()),
     also: input.also ?? [],
     isFrequent: input.isFrequent,
     runId: input.runId ?? randomUUID(),
     signal: input.signal,
+    clock: input.clock,
     untilPassed: input.untilPassed,
     onWait: progress?.waiting,
     onSettling: progress?.settling,
@@ -87,17 +89,4 @@ export const checkCluster = async (input: CheckClusterInput): Promise<RunResult>
   const unrecorded = { ...report, history: { failed: 'record', error, notChecked: [] } } as const
   const context = { plan: prepared.plan, nowMs: (input.now ?? Date.now)() }
   return { report: concludeReport(unrecorded, policy, context), recording }
-}
-
-/** A recorded run is compared anyway. Only `maintenance` lets the history change its result. */
-const openForRun = async ({
-  open,
-  openRecorder,
-  settings,
-  prepared,
-}: CheckClusterInput): Promise<OpenSource> => {
-  const source = await open()
-  if (openRecorder !== undefined) return source
-  if (settings.gate !== 'maintenance') return withHistoryForAdvice(source, settings, prepared)
-  return withBanHistory(source, { settings, config: prepared.config, checks: listGuards(prepared.plan) })
 }

@@ -7,33 +7,28 @@ import {
   runStatus,
   type StatusReport,
 } from '@restate-preflight/engine'
-import { guardsAmong } from '@restate-preflight/engine/parts'
-import { withHistoryForAdvice } from '../history/ban-history.ts'
+import { listGuards } from '@restate-preflight/engine/parts'
+import { openHistoryOfRun } from '../history/ban-history.ts'
 import { loadBuiltinPlugins } from '../plugins/builtin-plugins.ts'
 import { prepareForRestart } from '../plugins/prepare.ts'
 
-/** Runs the checks of `can-i` that can forbid restarts on what a command has already read. */
+/** The state of what a command has already read. Like in any run, its advice obeys the checks that can forbid restarts. */
 export const examineRestarts = async (
   snapshot: Snapshot,
   loaded: LoadedConfig,
   settings: Settings,
 ): Promise<StatusReport> => {
   const plan = await loadPlan(loaded, settings)
-  const read = { live: true, collect: async () => snapshot, [Symbol.asyncDispose]: async () => undefined }
-  const { signal } = new AbortController()
-  const compared = await withHistoryForAdvice(read, settings, { config: loaded.config, plan }).collect({
-    needs: new Set(),
-    signal,
-  })
   return runStatus({
-    source: recordedSource(compared),
-    plan: { ...plan, planned: guardsAmong(plan.planned) },
+    source: recordedSource(snapshot),
+    history: openHistoryOfRun({ live: true }, settings, { config: loaded.config, plan }),
+    plan: { planned: [], left: [], unplannedGuards: listGuards(plan) },
     policy: { failOn: 'never', failOnUnknown: 'never' },
     confirm: 'off',
     tool: { name: '', version: '', plugins: [] },
     profile: 'default',
     runId: '',
-    signal,
+    signal: new AbortController().signal,
   })
 }
 

@@ -1,10 +1,15 @@
 import { existsSync } from 'node:fs'
 import { profileOf, type Settings } from '@restate-preflight/config'
-import { type Config, facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { factOf, isDown, neededFacts } from '@restate-preflight/core/host'
-import { attachBanHistory, type BanHistory, type Plan, type PlannedCheck } from '@restate-preflight/engine'
+import { type Config, facts, valueOf } from '@restate-preflight/core'
+import { neededFacts } from '@restate-preflight/core/host'
+import type {
+  BanHistory,
+  BanHistorySource,
+  Plan,
+  PlannedCheck,
+  SnapshotSource,
+} from '@restate-preflight/engine'
 import { findComparisonError, listComparingGuards, listGuards } from '@restate-preflight/engine/parts'
-import type { OpenSource } from '../connect/disposable-source.ts'
 import { historyFileOf } from './history-file.ts'
 import type { SharedRun } from './read-last-run.ts'
 
@@ -16,8 +21,6 @@ export interface BanSearch {
 }
 
 interface SearchOptions {
-  /** Reads the history only while a node is down, because the advice would then be to start it. Default false. */
-  readonly isOnlyForAdvice?: boolean
   /** Default: as long as for a connection and a request to a node. */
   readonly timeoutMs?: number
   /** Default: the history in the settings. */
@@ -31,59 +34,45 @@ export const findHistory = (settings: Settings): string | null => {
 }
 
 /**
- * A source whose snapshots carry the last recorded run of their cluster. It never creates the history or writes to it. A saved snapshot, and
- * a cluster without a history, stay as they are.
+ * Finds the last recorded run of the cluster of a source. It never creates the history or writes to it. Undefined for a saved snapshot, and
+ * without a history.
  */
-export const withBanHistory = (
-  source: OpenSource,
+export const openBanHistory = (
+  { live }: Pick<SnapshotSource, 'live'>,
   { settings, config, checks }: BanSearch,
   {
-    isOnlyForAdvice = false,
     timeoutMs = settings.connectTimeoutMs + settings.rpcTimeoutMs,
     location = findHistory(settings),
   }: SearchOptions = {},
-): OpenSource => {
-  if (!source.live || location === null) return source
+): BanHistorySource | undefined => {
+  if (!live || location === null) return undefined
   const requireHistory =
-    settings.policy.requireHistory || profileOf('maintenance', config).policy?.requireHistory
-  const compared = neededFacts(listComparingGuards(checks).map(({ check }) => check))
-  // A run with other checks does not read what these compare.
-  const added = isOnlyForAdvice ? compared.filter(({ costly }) => costly !== true).map(({ id }) => id) : []
-  // The driver loads while the cluster is read.
-  if (!isOnlyForAdvice) import('./read-last-run.ts').catch(() => undefined)
+    settings.gate === 'maintenance'
+      ? settings.policy.requireHistory
+      : settings.policy.requireHistory || profileOf('maintenance', config).policy?.requireHistory
+  const needsCounts = neededFacts(listComparingGuards(checks).map(({ check }) => check)).includes(
+    facts.history,
+  )
   let known: BanHistory | undefined
   return {
-    live: true,
-    collect: async (request) => {
-      const snapshot = await source.collect({ ...request, needs: new Set([...request.needs, ...added]) })
-      // A wait can only end if a history that leaves the answer in doubt is tried again.
-      const isOpen =
-        known === undefined ||
-        (!isOnlyForAdvice && findComparisonError(known.comparison, requireHistory) !== null)
+    prepare: () => void import('./read-last-run.ts').catch(() => undefined),
+    read: async (snapshot, signal) => {
+      // A wait can only end if a history that leaves the answer unknown is tried again.
+      const isOpen = known === undefined || findComparisonError(known.comparison, requireHistory) !== null
       // Only nodes_config shows which cluster this is.
-      const isWanted =
-        valueOf(snapshot, facts.nodesConfiguration) !== undefined &&
-        (!isOnlyForAdvice || hasDownNode(snapshot))
-      if (isOpen && isWanted) {
+      if (isOpen && valueOf(snapshot, facts.nodesConfiguration) !== undefined) {
         const { readLastRun } = await import('./read-last-run.ts')
-        const needsCounts = compared.includes(facts.history)
-        const signal = request.signal
         const read = await readLastRun(location, snapshot, { settings, needsCounts, timeoutMs, signal })
-        known = { ...read, requireHistory, isOnlyForAdvice }
+        known = { ...read, requireHistory }
       }
-      return known === undefined ? snapshot : attachBanHistory(snapshot, known)
+      return known
     },
-    [Symbol.asyncDispose]: () => source[Symbol.asyncDispose](),
   }
 }
 
-/** The same for a run whose result must not depend on the history. */
-export const withHistoryForAdvice = (
-  source: OpenSource,
+/** The same for a run of these checks. */
+export const openHistoryOfRun = (
+  source: Pick<SnapshotSource, 'live'>,
   settings: Settings,
   { config, plan }: { readonly config: Config; readonly plan: Plan },
-): OpenSource =>
-  withBanHistory(source, { settings, config, checks: listGuards(plan) }, { isOnlyForAdvice: true })
-
-const hasDownNode = (snapshot: Snapshot): boolean =>
-  snapshot.nodes.some(({ key, registered }) => registered && isDown(factOf(snapshot, facts.ident, key)))
+): BanHistorySource | undefined => openBanHistory(source, { settings, config, checks: listGuards(plan) })

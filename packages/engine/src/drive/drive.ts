@@ -1,12 +1,15 @@
 import type { AbortCause } from '@restate-preflight/core/host'
 import { abortCause } from '../abort-cause.ts'
 import type { Clock } from '../clock.ts'
+import type { BanHistorySource } from '../select/ban-history.ts'
 import type { SnapshotSource } from '../source.ts'
 import type { Decide, Moment, NextRead } from './decide.ts'
 import type { TimedRead, Timeline } from './timeline.ts'
 
 export interface DriveInput<Progress = never> {
   readonly source: SnapshotSource
+  /** Given by a command that stops nodes, if it has a history. */
+  readonly history?: BanHistorySource | undefined
   readonly clock: Clock
   /** Fires on interruption and at the deadline of the run. */
   readonly signal: AbortSignal
@@ -20,6 +23,7 @@ export const drive = async <Result, Progress = never>(
   input: DriveInput<Progress>,
 ): Promise<Result> => {
   const { source, clock, signal } = input
+  input.history?.prepare?.()
   let decide = first
   let timeline: Timeline = { startedMs: clock.now(), reads: [] }
   for (;;) {
@@ -52,7 +56,7 @@ const momentOf = ({ source, clock, signal }: Omit<DriveInput, 'onProgress'>): Mo
 
 const read = async (
   { request, deadlineMs }: Pick<NextRead<unknown>, 'request' | 'deadlineMs'>,
-  { source, clock, signal: ofRun }: Omit<DriveInput, 'onProgress'>,
+  { source, history: recorded, clock, signal: ofRun }: Omit<DriveInput, 'onProgress'>,
 ): Promise<TimedRead> => {
   const startedMs = clock.now()
   const limit = new AbortController()
@@ -64,8 +68,13 @@ const read = async (
           () => limit.abort('deadline' satisfies AbortCause),
           Math.min(Math.max(deadlineMs - startedMs, 0), maxTimerMs),
         )
-  const snapshot = await source.collect({ ...request, signal }).finally(() => clearTimeout(timer))
-  return { request, snapshot, startedMs, endedMs: clock.now(), isCutShort: signal.aborted }
+  try {
+    const snapshot = await source.collect({ ...request, signal })
+    const history = await recorded?.read(snapshot, signal)
+    return { request, snapshot, history, startedMs, endedMs: clock.now(), isCutShort: signal.aborted }
+  } finally {
+    clearTimeout(timer)
+  }
 }
 
 /** Node.js fires longer timers immediately. */

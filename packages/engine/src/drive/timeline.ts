@@ -1,4 +1,5 @@
 import type { Snapshot } from '@restate-preflight/core'
+import type { BanHistory } from '../select/ban-history.ts'
 import type { CollectRequest } from '../source.ts'
 
 /** The reads of one run, oldest first. Times are milliseconds since the epoch, on the clock of the run. */
@@ -11,6 +12,8 @@ export interface Timeline {
 export interface TimedRead {
   readonly request: ReadRequest
   readonly snapshot: Snapshot
+  /** The last recorded run of this cluster, if the command compares with it to find a ban. */
+  readonly history?: BanHistory | undefined
   readonly startedMs: number
   readonly endedMs: number
   /** Whether an interruption or a deadline ended the read early, so that facts may be missing. */

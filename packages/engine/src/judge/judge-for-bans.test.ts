@@ -2,7 +2,6 @@ import { defineCheck, facts, type FindingDraft } from '@restate-preflight/core'
 import type { Judgement } from '@restate-preflight/core/host'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
-import { attachBanHistory } from '../select/ban-history.ts'
 import { judgeWithBans } from './judge-for-bans.ts'
 
 const check = defineCheck({
@@ -13,10 +12,11 @@ const check = defineCheck({
   run: () => undefined,
 })
 
-const snapshot = attachBanHistory(clusterBuilder().build(), {
+const snapshot = clusterBuilder().build()
+const history = {
   comparison: { history: 'history.db', runAt: null, error: null },
   earlier: clusterBuilder().build(),
-})
+}
 
 /** Messages that start with `ban` forbid restarts. */
 const judgement = (messages: readonly string[]): Judgement => {
@@ -35,7 +35,7 @@ it.each<[string, readonly string[], readonly string[], readonly string[]]>([
   ['a ban, and keeps the other findings', ['note'], ['ban-a'], ['ban-a', 'note']],
   ['no ban twice', ['ban-a', 'note'], ['ban-a', 'ban-b'], ['ban-a', 'ban-b', 'note']],
 ])('the history adds %s', (_, alone, compared, expected) => {
-  const planned = { check, required: true, options: {} }
+  const planned = { check, required: true, options: {}, history }
   expect(judgeWithBans(planned, snapshot, (own) => [judgement(own === snapshot ? alone : compared)])).toEqual(
     [judgement(expected)],
   )

@@ -1,15 +1,15 @@
 import type { FindingDraft, Snapshot } from '@restate-preflight/core'
 import type { Judgement } from '@restate-preflight/core/host'
-import { canForbidRestarts, type PlannedCheck } from '../select/plan.ts'
+import type { PlannedCheck } from '../select/plan.ts'
 import { compareForBans } from '../select/ban-history.ts'
 
 /** The results of a check, with the reasons against restarts that it only finds in comparison with the history. */
 export const judgeWithBans = (
-  { check, isOnlyForBans }: PlannedCheck,
+  { history, isOnlyForBans }: PlannedCheck,
   snapshot: Snapshot,
   evaluate: (snapshot: Snapshot) => readonly Judgement[],
 ): readonly Judgement[] => {
-  const compared = canForbidRestarts(check) ? compareForBans(snapshot) : undefined
+  const compared = compareForBans(snapshot, history)
   if (isOnlyForBans === true) return evaluate(compared ?? snapshot).map(keepOnlyBans)
   const own = evaluate(snapshot)
   if (compared === undefined) return own

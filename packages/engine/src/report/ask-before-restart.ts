@@ -6,15 +6,11 @@
 import { type Action, facts, nodeNames, preflight, type Snapshot, valueOf } from '@restate-preflight/core'
 import { errorKind, factOf, lifecycleOf, toAction } from '@restate-preflight/core/host'
 import type { RestartAnswer } from './judge-restarts.ts'
+import { lacksQuorum } from './restart-evidence.ts'
 
-/** Without the metadata store, `can-i` cannot find what a run has missed, and would only delay the way back to a quorum. */
+/** Without a quorum of the metadata store, `can-i` cannot find what a run has missed, and would only delay the way back to one. */
 export const canFindBans = (snapshot: Snapshot): boolean =>
-  valueOf(snapshot, facts.nodesConfiguration) !== undefined &&
-  lifecycleOf(snapshot).state !== 'metadata-unavailable'
-
-/** A node that starts loads the metadata, so the damage that an unread history would show also forbids its start. */
-export const isStartInDoubt = ({ doubts }: RestartAnswer): boolean =>
-  doubts.some(({ cause }) => cause === 'history')
+  valueOf(snapshot, facts.nodesConfiguration) !== undefined && !lacksQuorum(snapshot)
 
 /** The step before a restart of these nodes, or of any node if none is named. None if that cannot do harm. */
 export const askBeforeRestart = (
@@ -24,7 +20,7 @@ export const askBeforeRestart = (
 ): readonly Action[] => {
   const risky = nodes?.filter(
     (node) =>
-      isRegistered(node, snapshot) && (isStartInDoubt(restarts) || !refusesConnections(node, snapshot)),
+      isRegistered(node, snapshot) && (restarts.isStartUnknown || !refusesConnections(node, snapshot)),
   )
   if (risky?.length === 0) return []
   const only = risky?.length === 1 ? risky[0] : undefined

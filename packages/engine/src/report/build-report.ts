@@ -26,7 +26,6 @@ import {
   whyTooOld,
   worstSeverity,
 } from '@restate-preflight/core/host'
-import { findBanHistory } from '../select/ban-history.ts'
 import { firstReasons } from './first-names.ts'
 import { gradeMarkOf } from './grade.ts'
 import type { GatePolicy } from './verdict.ts'
@@ -37,7 +36,8 @@ import { evidenceFor, findEvidence } from './evidence.ts'
 import { explanations } from './explanations.ts'
 import { compareFindings, findingsOf } from './findings.ts'
 import { concludeReport, type ReportDraft } from './conclude.ts'
-import { type BanSearch, summarizeRestarts } from './judge-restarts.ts'
+import type { BanSearch } from './restart-evidence.ts'
+import { summarizeRestarts } from './restart-rules.ts'
 import { impactOf } from './impact.ts'
 import { applicableCount, judgedCount, type JudgedCheck } from '../judge/judged-check.ts'
 import { type Examinations, examine, scopeOf } from './scope/scope.ts'
@@ -64,7 +64,7 @@ import { guardsAmong, insteadOfRestart, type RestartBan, withRestartWarning } fr
 import { withPods } from './pods.ts'
 
 /** The input of a report. */
-export interface ReportInput extends Pick<Report, 'history' | 'firstRecordedRun'> {
+export interface ReportInput extends Pick<Report, 'history' | 'comparedWith' | 'firstRecordedRun'> {
   readonly tool: Report['tool']
   readonly run: {
     readonly id: string
@@ -109,19 +109,20 @@ export const buildReport = (input: ReportInput & { readonly policy: GatePolicy }
 
 /** Groups the findings, applies the waivers, and describes the cluster. Pure. The order of the input does not matter. */
 export const draftReport = (input: ReportInput): ReportDraft => {
-  const { snapshot, lifecycle, history, firstRecordedRun, reads = [snapshot] } = input
+  const { snapshot, lifecycle, history, comparedWith, firstRecordedRun, reads = [snapshot] } = input
   const judged = input.checks.toSorted((a, b) => compareText(a.check.id, b.check.id))
   const pods = podsIn(snapshot)
   const waivers = holdingIn(input.waivers?.waivers ?? [], snapshot)
-  const { search = { guards: guardsAmong(judged), notRun: [], historyError: null } } = input
+  const { search = { guards: guardsAmong(judged) } } = input
   const clues = new Map(judged.map(({ check }) => [check.id, check.clues]))
   const { graded, restarts } = findingsOf(judged, snapshot, waivers, {
     explain: (found) =>
       withClues(found, clues.get(found.finding.check) ?? [], { snapshot, reads, lifecycle }),
     search,
   })
-  const { ban } = restarts
-  const isBanOpen = restarts.answer === 'unknown' && (ban !== null || canFindBans(snapshot))
+  const ban = restarts.answer === 'ban' ? restarts.ban : null
+  const isBanOpen =
+    restarts.answer === 'unconfirmed-ban' || (restarts.answer === 'unknown' && canFindBans(snapshot))
   const restarted = isBanOpen ? listNodesToRestart(snapshot) : []
   const firstSteps = new Map(restarted.map((node) => [node, askBeforeRestart([node], snapshot, restarts)]))
   const advise = adviceIn(snapshot, lifecycle, ban, firstSteps)
@@ -137,8 +138,6 @@ export const draftReport = (input: ReportInput): ReportDraft => {
   const adminUrl = valueOf(snapshot, facts.adminApi)?.address
   const seen = clusterReport(input, examined, advise, askBeforeRestart(restarted, snapshot, restarts))
   const partitions = evidenceFor(judged, findEvidence(snapshot, lifecycle, seen.outages ?? []))
-  const banHistory = findBanHistory(snapshot)
-  const comparedWith = banHistory?.isOnlyForAdvice === true ? undefined : banHistory?.comparison
   return {
     schemaVersion: reportSchemaVersion,
     tool: input.tool,
@@ -161,7 +160,7 @@ export const draftReport = (input: ReportInput): ReportDraft => {
     ...(history && { history }),
     ...(comparedWith && { comparedWith }),
     ...(firstRecordedRun && { firstRecordedRun }),
-    cluster: withRestartWarning(seen, ban, examined),
+    cluster: ban === null ? seen : withRestartWarning(seen, ban, examined),
     grade: { ...gradeMarkOf(graded), wouldBe: null },
     coverage,
     waivers:
@@ -349,8 +348,7 @@ export const adviceIn = (
     const key = error.target === null ? undefined : keys.get(error.target)
     const node = key === undefined ? undefined : lifecycle.nodes.get(key)?.state
     // The usual steps for a node that fails include its restart.
-    if (ban !== null && !ban.mayPass && node !== undefined)
-      return { ...error, actions: [insteadOfRestart(ban)] }
+    if (ban !== null && node !== undefined) return { ...error, actions: [insteadOfRestart(ban)] }
     const actions = actionsFor(error, { cluster: lifecycle.state, node, allAnswer })
     return { ...error, actions: [...(firstSteps.get(key ?? '') ?? []), ...actions] }
   }

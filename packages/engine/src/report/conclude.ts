@@ -14,14 +14,15 @@ export type ReportDraft = Omit<Report, 'verdict' | 'gate'>
 /** The evidence that a report does not hold. */
 export interface GateContext extends Pick<GateEvidence, 'nowMs' | 'wanted' | 'wantedGuards'> {
   /** Default: no check is required by the configuration, and none declares `facts.step`. */
-  readonly plan?: Partial<Pick<Plan, 'planned' | 'required' | 'ofStep'>> | undefined
+  readonly plan?:
+    Partial<Pick<Plan, 'planned' | 'left' | 'skippedGuards' | 'required' | 'ofStep'>> | undefined
   /** Default: the deadline if the run is incomplete. */
   readonly abortedBy?: AbortCause | null
 }
 
 /** Decides the verdict, the exit code and the grades. Nothing else sets them: later evidence, such as a signal, is passed to this function again. */
 export const concludeReport = (draft: ReportDraft, policy: GatePolicy, context: GateContext): Report => {
-  const { nowMs, plan: { planned, required = [], ofStep = [] } = {} } = context
+  const { nowMs, plan: { planned, left = [], skippedGuards = [], required = [], ofStep = [] } = {} } = context
   const { grade, coverage, waivers, checks, findings, errors, requiredWithoutResult: _, ...head } = draft
   const isOfStep = (id: string): boolean => ofStep.some(({ check }) => check.id === id)
   const needed = checks.filter(({ id }) => required.includes(id))
@@ -43,6 +44,9 @@ export const concludeReport = (draft: ReportDraft, policy: GatePolicy, context: 
             },
       isOnlyAboutStep: planned?.length === 0,
       unreached: unreached.map(({ id }) => id),
+      skipped: [...left.filter(({ reason }) => reason === 'skipped'), ...skippedGuards].map(
+        ({ check }) => check.id,
+      ),
       coverage,
       partitions: draft.evidence ?? inferEvidence(draft),
       state: draft.cluster.lifecycle.state,

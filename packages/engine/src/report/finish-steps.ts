@@ -10,7 +10,6 @@ import {
 import {
   commandOf,
   keepSafeSteps,
-  lifecycleOf,
   listEffects,
   podsIn,
   type ServerStep,
@@ -18,9 +17,10 @@ import {
   toAction,
 } from '@restate-preflight/core/host'
 import { isMetadataMember } from '@restate-preflight/core/model'
-import { askBeforeRestart, canFindBans, isStartInDoubt } from './ask-before-restart.ts'
-import type { RestartAnswer } from './judge-restarts.ts'
+import { askBeforeRestart, canFindBans } from './ask-before-restart.ts'
+import { isForbidden, type RestartAnswer } from './judge-restarts.ts'
 import { insteadOfRestart, type RestartBan } from './restart-ban.ts'
+import { lacksQuorum } from './restart-evidence.ts'
 import { withSafeRestarts } from './safe-restarts.ts'
 
 /** A finding with all steps that its check and its clues have given. */
@@ -35,21 +35,19 @@ export const finishSteps = (
   snapshot: Snapshot,
   restarts: RestartAnswer,
 ): ReadonlyMap<Finding, readonly Action[]> => {
-  const { ban } = restarts
-  const asksFirst = restarts.doubts.length > 0 && canFindBans(snapshot)
+  const asksFirst = restarts.answer !== 'ban' && restarts.gaps.length > 0 && canFindBans(snapshot)
   const isRisky = (step: ServerStep): boolean =>
-    stopsNode(step) || (isStartInDoubt(restarts) && step.tasks?.includes('start') === true)
+    stopsNode(step) || (restarts.isStartUnknown && step.tasks?.includes('start') === true)
   const pods = podsIn(snapshot)
   const repairedBy = new Map<string, string>()
   const finished = new Map<Finding, readonly Action[]>()
   const checkOf = new Map<string | null, string>(all.map(({ finding }) => [finding.id, finding.check]))
   const rank = ({ finding }: UnfinishedFinding): number => Number(finding.waiver !== null)
   for (const { finding, steps } of all.toSorted((a, b) => rank(a) - rank(b))) {
-    const cautious = filterSteps(steps, finding, snapshot, ban)
-    const safe =
-      ban === null
-        ? withSafeRestarts(cautious, snapshot, finding.targets)
-        : untilFirstRisk(cautious, ban, snapshot)
+    const cautious = filterSteps(steps, finding, snapshot, restarts)
+    const safe = isForbidden(restarts)
+      ? untilFirstRisk(cautious, restarts.ban, snapshot)
+      : withSafeRestarts(cautious, snapshot, finding.targets)
     const firstRisk = asksFirst ? safe.find(isRisky) : undefined
     const kept: ServerStep[] = []
     for (const step of safe) {
@@ -79,10 +77,10 @@ const filterSteps = (
   steps: readonly ServerStep[],
   finding: Finding,
   snapshot: Snapshot,
-  ban: RestartBan | null,
+  restarts: RestartAnswer,
 ): readonly ServerStep[] => {
   const byAction = new Map<ActionText, ServerStep>(steps.map((step) => [step.action, step]))
-  const insteadOfStart = ban === null || ban.mayPass ? undefined : insteadOfRestart(ban)
+  const insteadOfStart = restarts.answer === 'ban' ? insteadOfRestart(restarts.ban) : undefined
   const allowed = keepSafeSteps([...byAction.keys()], snapshot, { finding, insteadOfStart })
   return allowed.map((action) => byAction.get(action) ?? plainStep(action))
 }
@@ -94,7 +92,7 @@ const untilFirstRisk = (
 ): readonly ServerStep[] => {
   const buildsOnDamage = (step: ServerStep): boolean =>
     changesKey(step, ban.keys) || (step.tasks?.includes('start') === true && !restoresQuorum(step, snapshot))
-  const first = steps.findIndex((step) => stopsNode(step) || (!ban.mayPass && buildsOnDamage(step)))
+  const first = steps.findIndex((step) => stopsNode(step) || (ban.isConfirmed && buildsOnDamage(step)))
   return first < 0 ? steps : [...steps.slice(0, first), plainStep(insteadOfRestart(ban))]
 }
 
@@ -102,14 +100,11 @@ const untilFirstRisk = (
 const restoresQuorum = ({ nodes = [] }: ServerStep, snapshot: Snapshot): boolean => {
   const registered = valueOf(snapshot, facts.nodesConfiguration)?.nodes ?? []
   const others = registered.filter((node) => !isMetadataMember(node))
-  return (
-    lifecycleOf(snapshot).state === 'metadata-unavailable' &&
-    !others.some(({ id }) => nodes.includes(nodeKey(id)))
-  )
+  return lacksQuorum(snapshot) && !others.some(({ id }) => nodes.includes(nodeKey(id)))
 }
 
 /** This also holds for a node that does not answer: if it only hangs, it still has its memory. */
-const stopsNode = ({ tasks = [] }: ServerStep): boolean =>
+export const stopsNode = ({ tasks = [] }: Partial<Pick<ServerStep, 'tasks'>>): boolean =>
   tasks.some((task) => task === 'restart' || task === 'configure' || task === 'stop')
 
 const changesKey = ({ action }: ServerStep, keys: readonly string[]): boolean =>

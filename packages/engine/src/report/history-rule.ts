@@ -1,6 +1,6 @@
-import { findComparisonError } from '../select/ban-history.ts'
 import type { PolicyRule } from './policy-rules.ts'
 import type { HistoryFailure, Report } from './report.ts'
+import type { GateRestarts } from './restart-rules.ts'
 import type { GatePolicy } from './verdict.ts'
 
 /** What has gone wrong with the history, as a clause. */
@@ -19,13 +19,14 @@ export const needsHistory = ({
 
 /** A first recorded run, and a run that does not use the history, have no failure. */
 export const requireHistory = (
-  { history, comparedWith }: Pick<Report, 'history' | 'comparedWith'>,
+  { history }: Pick<Report, 'history'>,
+  { gaps }: GateRestarts,
   policy: GatePolicy,
 ): readonly PolicyRule[] => {
   if (!needsHistory(policy)) return []
-  const uncompared = comparedWith && findComparisonError(comparedWith, policy.policy?.requireHistory)
-  const error = history?.error ?? uncompared ?? null
-  const failed = history?.failed ?? (comparedWith?.isUnreadable && 'read')
+  const uncompared = gaps.find((gap) => gap.cause === 'history')
+  const error = history?.error ?? uncompared?.error ?? null
+  const failed = history?.failed ?? (uncompared?.isUnreadable && 'read')
   return [
     {
       name: 'require-history',

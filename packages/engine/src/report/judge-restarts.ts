@@ -3,95 +3,91 @@
  * @packageDocumentation
  */
 
-import type { Check, ErrorRecord, Finding, Snapshot, Target } from '@restate-preflight/core'
-import { isSilent } from '@restate-preflight/core/helpers'
-import { lifecycleOf, neededFacts } from '@restate-preflight/core/host'
-import type { JudgedCheck } from '../judge/judged-check.ts'
-import type { RestartsReport } from './report.ts'
-import { findRestartBan, type RestartBan } from './restart-ban.ts'
+import type { ErrorRecord } from '@restate-preflight/core'
+import type { FailOnUnknown } from '@restate-preflight/core/host'
+import { findComparisonError } from '../select/ban-history.ts'
+import type { RestartBan } from './restart-ban.ts'
 
-/** How a command has looked for reasons against restarts. */
-export interface BanSearch {
-  /** The results of the checks that can forbid restarts. */
-  readonly guards: readonly JudgedCheck[]
-  /** The IDs of such checks that did not run. */
-  readonly notRun: readonly string[]
-  /** Why a history that is needed could not be compared; otherwise null. */
-  readonly historyError: ErrorRecord | null
-  /** A ban that only the history shows, in a run that does not report it as a finding. */
-  readonly hiddenBan?: RestartBan | null
+/** The part of a ban that a saved report still has. */
+export type BanChecks = Pick<RestartBan, 'checks' | 'unwaived' | 'isConfirmed'>
+
+/** What a search for reasons against restarts has found, and what it may have missed. */
+export interface RestartEvidence<Ban extends BanChecks = RestartBan> {
+  readonly ban: Ban | null
+  readonly gaps: readonly RestartGap[]
 }
 
-/** A reason why a ban may have been missed. */
-export type RestartDoubt =
-  | { readonly cause: 'no-result'; readonly check: string; readonly error: ErrorRecord }
-  | { readonly cause: 'history'; readonly error: ErrorRecord }
+/** A reason why a ban may have been missed. A saved report does not have the error of a check. */
+export type RestartGap =
+  | { readonly cause: 'no-result'; readonly check: string; readonly error?: ErrorRecord }
   | { readonly cause: 'not-run'; readonly check: string }
+  | { readonly cause: 'history'; readonly error: ErrorRecord; readonly isUnreadable?: true | undefined }
 
-/** The doubts are also listed next to a ban, because they decide if the user accepts that ban. */
-export interface RestartAnswer {
-  readonly answer: RestartsReport['answer']
-  readonly ban: RestartBan | null
-  readonly doubts: readonly RestartDoubt[]
+/** All that a user can accept. Each command passes those that the manual gives it. */
+export interface Acceptance {
+  /** The words of `--accept`, or of the annotation for the guard. */
+  readonly accept?: readonly string[] | undefined
+  /** Whether a waiver lifts the ban of its finding. */
+  readonly obeysWaivers?: boolean
+  /** The IDs of the checks that `--skip` or the profile leaves out. */
+  readonly skipped?: readonly string[] | undefined
+  readonly failOnUnknown?: FailOnUnknown
+  readonly requireHistory?: boolean | undefined
 }
 
-/** Decides from sorted findings. A ban that may pass leaves the answer unknown. */
-export const judgeRestarts = (
-  findings: readonly Finding[],
-  search: BanSearch,
-  snapshot: Snapshot,
-): RestartAnswer => {
-  const own = findRestartBan(findings, search.guards)
-  const ban = own === null || own.mayPass ? (search.hiddenBan ?? own) : own
-  const doubts = listDoubts(search, snapshot)
-  if (ban !== null && !ban.mayPass) return { answer: 'ban', ban, doubts }
-  return { answer: ban === null && doubts.length === 0 ? 'none' : 'unknown', ban, doubts }
+/** Has only the ban and the gaps that are not accepted. An unconfirmed ban forbids restarts too, but may be over in seconds. */
+export type RestartAnswer<Ban extends BanChecks = RestartBan> = {
+  readonly gaps: readonly RestartGap[]
+  /** Whether the gaps also concern a node that is down. It loads the metadata when it starts, with any damage that the history would show. */
+  readonly isStartUnknown: boolean
+} & (
+  | { readonly answer: 'ban' | 'unconfirmed-ban'; readonly ban: Ban; readonly forbiddenBy: readonly string[] }
+  | { readonly answer: 'unknown' | 'none' }
+)
+
+/** The word of `--accept` that goes ahead without the history. */
+export const acceptsNoHistory = 'no-history'
+
+/** The word of `--accept` that overrides the ban of a check. */
+export const nameBanToAccept = (check: string): string => `check:${check}`
+
+/** A ban comes before a gap, and the answer is `none` only if neither is left. */
+export const judgeRestarts = <Ban extends BanChecks>(
+  { ban, gaps: all }: RestartEvidence<Ban>,
+  accepted: Acceptance,
+): RestartAnswer<Ban> => {
+  const gaps = all.filter((gap) => !isGapAccepted(gap, accepted))
+  const open = { gaps, isStartUnknown: gaps.some(({ cause }) => cause === 'history') }
+  const forbiddenBy = ban === null ? [] : listOpenBans(ban, accepted)
+  if (ban !== null && forbiddenBy.length > 0)
+    return { ...open, answer: ban.isConfirmed ? 'ban' : 'unconfirmed-ban', ban, forbiddenBy }
+  return { ...open, answer: gaps.length > 0 ? 'unknown' : 'none' }
 }
 
-/** The answer as a report stores it, so that a later gate can use it. */
-export const summarizeRestarts = (
-  { answer, ban, doubts }: RestartAnswer,
-  { guards }: BanSearch,
-): RestartsReport => ({
-  answer,
-  forbiddenBy: answer === 'ban' ? (ban?.unwaived ?? []) : [],
-  withoutResult: doubts.flatMap((doubt) => (doubt.cause === 'no-result' ? doubt.check : [])),
-  searched: guards.map(({ check }) => check.id).toSorted(),
-})
+/** Whether no node may stop. */
+export const isForbidden = <Ban extends BanChecks>(
+  restarts: RestartAnswer<Ban>,
+): restarts is Extract<RestartAnswer<Ban>, { readonly ban: Ban }> =>
+  restarts.answer === 'ban' || restarts.answer === 'unconfirmed-ban'
 
-/** Without the metadata store, no running node may stop anyway, and a doubt would only delay the way back to a quorum. */
-const listDoubts = (search: BanSearch, snapshot: Snapshot): readonly RestartDoubt[] => {
-  if (lifecycleOf(snapshot).state === 'metadata-unavailable') return []
-  const doubts: RestartDoubt[] = []
-  for (const guard of search.guards) {
-    const error = guard.required ? findMissingResult(guard, snapshot) : undefined
-    if (error !== undefined) doubts.push({ cause: 'no-result', check: guard.check.id, error })
-  }
-  if (search.historyError !== null) doubts.push({ cause: 'history', error: search.historyError })
-  for (const check of search.notRun) doubts.push({ cause: 'not-run', check })
-  return doubts
-}
-
-/** What a node that is down would have reported is not needed. */
-const findMissingResult = (
-  { check, judgements }: JudgedCheck,
-  snapshot: Snapshot,
-): ErrorRecord | undefined => {
-  const { nodes } = lifecycleOf(snapshot)
-  const isDownNode = ({ kind, id }: Target): boolean => kind === 'node' && isSilent(nodes.get(id)?.state)
-  for (const { target, outcome } of judgements) {
-    if (outcome.kind === 'error') return outcome.error
-    if (outcome.kind !== 'unknown') continue
-    const lacking = target.kind === 'node' ? [target] : listUnread(check, snapshot)
-    if (lacking.length === 0 || !lacking.every(isDownNode)) return outcome.error
-  }
-  return undefined
-}
-
-/** What the facts of a check could not be read for. */
-const listUnread = (check: Check, { facts }: Snapshot): readonly Target[] =>
-  neededFacts([check]).flatMap(({ id, per }) =>
-    Object.entries(facts[id] ?? {}).flatMap(([subject, { status }]) =>
-      status === 'unavailable' ? [{ kind: per, id: subject }] : [],
-    ),
+const listOpenBans = (
+  { checks, unwaived }: BanChecks,
+  { accept = [], skipped = [], obeysWaivers = false }: Acceptance,
+): readonly string[] =>
+  (obeysWaivers ? unwaived : checks).filter(
+    (check) => !accept.includes(nameBanToAccept(check)) && !skipped.includes(check),
   )
+
+const isGapAccepted = (
+  gap: RestartGap,
+  { accept = [], skipped = [], failOnUnknown, requireHistory }: Acceptance,
+): boolean => {
+  switch (gap.cause) {
+    case 'no-result':
+      return failOnUnknown === 'never' || skipped.includes(gap.check)
+    case 'not-run':
+      return skipped.includes(gap.check)
+    case 'history':
+      return accept.includes(acceptsNoHistory) || findComparisonError(gap, requireHistory) === null
+  }
+}

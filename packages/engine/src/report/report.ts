@@ -105,7 +105,7 @@ export interface Report {
 
 /** Whether anything forbids restarts. Only `can-i` also shows whether the cluster can spare a node. */
 export interface RestartsReport {
-  /** `unknown` if the run may have missed a ban. */
+  /** `unknown` if the run may have missed a ban. A waiver or `--skip` does not change it. */
   readonly answer: 'ban' | 'unknown' | 'none'
   /** IDs of the checks whose ban is not waived. */
   readonly forbiddenBy: readonly string[]

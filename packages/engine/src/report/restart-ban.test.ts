@@ -30,16 +30,17 @@ it.each([
 })
 
 it.each([
-  ['may pass', lagging, 0],
-  ['stays', damaged, 1],
-])(
-  'a saved report passes the gate for maintenance only if its ban may pass: it %s',
-  async (_, check, exitCode) => {
-    const { report } = await run(sourceOf(clusterBuilder()).source, [check], 'off')
-    const policy = { gate: 'maintenance', failOn: 'never', failOnUnknown: 'never' } as const
-    expect(gateAgain(report, policy, { nowMs: Date.parse(report.run.endedAt) }).gate.exitCode).toBe(exitCode)
-  },
-)
+  ['may pass', lagging],
+  ['stays', damaged],
+])('a saved report fails the gate for maintenance with a ban that %s', async (_, check) => {
+  const { report } = await run(sourceOf(clusterBuilder()).source, [check], 'off')
+  const policy = { gate: 'maintenance', failOn: 'never', failOnUnknown: 'never' } as const
+  const nowMs = Date.parse(report.run.endedAt)
+  // Release 0.2.0 stored this for a ban that may pass.
+  const restarts = { answer: 'unknown', forbiddenBy: [], withoutResult: [], searched: [] } as const
+  for (const saved of [report, { ...report, restarts }])
+    expect(gateAgain(saved, policy, { nowMs }).gate.exitCode).toBe(1)
+})
 
 it('does not list the nodes of a finding as damaged keys', async () => {
   const { report } = await run(sourceOf(clusterBuilder()).source, [lagging], 'off')

@@ -13,12 +13,12 @@ export interface RestartBan {
   readonly checks: readonly string[]
   /** Those of them with such a finding that is not waived. The waiver of a cause does not accept the ban that follows from it. */
   readonly unwaived: readonly string[]
-  /** Set if the report does not have the finding, because only the history shows it. */
+  /** Set if the report does not have the finding, because only the history or a check that is not selected shows it. */
   readonly isHidden?: true
   /** The metadata keys that are damaged, as far as the findings name them. */
   readonly keys: readonly string[]
-  /** Whether it may be a cache that lags for seconds after a write, which a single read cannot tell from damage. */
-  readonly mayPass: boolean
+  /** False if it may be a cache that lags for seconds after a write, which a single read cannot tell from damage. */
+  readonly isConfirmed: boolean
 }
 
 /** The checks that can find a reason to keep all nodes running. */
@@ -43,7 +43,7 @@ export const findRestartBan = (
     checks: [...new Set([finding, ...roots].map(({ check }) => check))],
     unwaived: [...new Set(roots.filter(({ waiver }) => waiver === null).map(({ check }) => check))],
     keys: targets.filter(({ kind }) => kind === 'metadata-key').map(({ id }) => id),
-    mayPass: dangers.every(
+    isConfirmed: !dangers.every(
       ({ check, confirmation }) => confirmation === 'unconfirmed' && transitional.has(check),
     ),
   }
@@ -57,18 +57,17 @@ export const insteadOfRestart = ({ finding, isHidden }: RestartBan): Action => {
       text: `${warning} Solve the finding of ${finding.check} first, and then check again for the remaining steps.`,
     }
   return toAction({
-    text: `${warning} The history shows damage that ${finding.check} finds. For the repair:`,
+    text: `${warning} ${finding.check} finds damage that this report does not list. For the repair:`,
     command: preflight('check', 'maintenance'),
   })
 }
 
-/** The first lines and the next steps of a report under a ban. The usual steps of a state can include a restart. */
+/** The first lines and the next steps of a report under a confirmed ban. The usual steps of a state can include a restart. */
 export const withRestartWarning = (
   cluster: ClusterReport,
-  ban: RestartBan | null,
+  ban: RestartBan,
   { calls }: Examinations,
 ): ClusterReport => {
-  if (ban === null || ban.mayPass) return cluster
   const { impact, lifecycle } = cluster
   const warning = `Do not restart any node (${ban.finding.check}).`
   // Without an outage, the usual text says that a node may be lost.

@@ -1,23 +1,65 @@
 /**
- * How a run looks for reasons against restarts.
+ * How a command looks for reasons against restarts.
  * @packageDocumentation
  */
 
-import { type ErrorRecord, facts, type Snapshot } from '@restate-preflight/core'
-import { lifecycleOf, neededFacts } from '@restate-preflight/core/host'
+import { type FactDefinition, facts, type Snapshot } from '@restate-preflight/core'
+import { type ConfirmMode, draftOf, lifecycleOf, neededFacts } from '@restate-preflight/core/host'
+import { type Decide, done, type Moment } from '../drive/decide.ts'
+import type { TimedRead } from '../drive/timeline.ts'
 import { judgeSnapshot } from '../judge/judge.ts'
 import type { JudgedCheck } from '../judge/judged-check.ts'
 import { findingsOf } from '../report/findings.ts'
-import type { BanSearch } from '../report/judge-restarts.ts'
+import { stopsNode } from '../report/finish-steps.ts'
+import type { RestartEvidence } from '../report/judge-restarts.ts'
 import { guardsAmong, type RestartBan } from '../report/restart-ban.ts'
-import { attachBanHistory, findBanHistory, findMissingComparison } from '../select/ban-history.ts'
-import { listGuards, type Plan, type PlannedCheck, planOnlyForBans } from '../select/plan.ts'
-import { confirmedChecks, startConfirming } from './confirm/rechecks.ts'
+import type { BanSearch } from '../report/restart-evidence.ts'
+import type { BanHistory } from '../select/ban-history.ts'
+import {
+  checksFor,
+  listGuards,
+  type Plan,
+  type PlannedCheck,
+  planOnlyForBans,
+  readsCostlyFacts,
+} from '../select/plan.ts'
+import { confirming, type RecheckProgress } from './confirm/confirm.ts'
 import type { RunInput } from './run-types.ts'
+
+/**
+ * Runs the checks that can forbid restarts on the first read of a timeline. Their findings are re-checked like in any run, because nodes need
+ * a few seconds to notice changed metadata.
+ */
+export const searchBans =
+  (checks: readonly PlannedCheck[], mode: ConfirmMode): Decide<RestartEvidence, RecheckProgress> =>
+  (timeline, now) => {
+    const [read] = timeline.reads
+    if (read === undefined) throw new RangeError('the timeline lacks the read to search')
+    const { snapshot, history } = read
+    const planned = checksFor(guardsAmong(checks).map(planOnlyForBans), snapshot, history)
+    const judged = judgeSnapshot(planned, snapshot, lifecycleOf(snapshot))
+    const policy = { mode, failOn: 'low', showsOnlyWorst: true, mayBeExcused: () => false } as const
+    const next = confirming({ ...policy, judged })(timeline, now)
+    if (next.kind === 'read') return { ...next, handOver: undefined }
+    const search = { guards: next.result.checks, history }
+    return done(findingsOf(search.guards, snapshot, [], { search }).evidence)
+  }
 
 /** The planned checks. `maintenance` adds all others that can forbid restarts, unless they are skipped or disabled. */
 export const listChecksToRun = ({ plan, policy }: RunInput): readonly PlannedCheck[] =>
   policy.gate === 'maintenance' ? [...plan.planned, ...(plan.unplannedGuards ?? [])] : plan.planned
+
+/** What a run with a history reads for its advice, because its own checks may not need it. */
+export const listFactsForAdvice = ({
+  plan,
+  history,
+  findHistoryError,
+}: RunInput): readonly FactDefinition<unknown>[] =>
+  history === undefined && findHistoryError === undefined
+    ? []
+    : neededFacts(listComparingGuards(listAllGuards(plan)).map(({ check }) => check)).filter(
+        ({ costly }) => costly !== true,
+      )
 
 /** A check that only ran to find a ban is reported with that ban, or with the error that has kept it from looking. */
 export const dropIdleGuards = (checks: readonly JudgedCheck[]): readonly JudgedCheck[] =>
@@ -31,24 +73,27 @@ export const dropIdleGuards = (checks: readonly JudgedCheck[]): readonly JudgedC
     return judgements.length === 0 ? [] : { ...judged, judgements }
   })
 
-/** What a run with these results has done to find a ban. `readError` is that of a recorded run. */
-export const describeSearch = (
-  { plan, policy }: RunInput,
-  judged: readonly JudgedCheck[],
-  snapshot: Snapshot,
-  readError: ErrorRecord | null,
-): BanSearch => {
-  const guards = guardsAmong(judged)
+/** The results of a run, and the read that they are from. */
+interface Searched {
+  readonly checks: readonly JudgedCheck[]
+  readonly read: TimedRead
+  /** A history that was read afterwards, for the advice. */
+  readonly lateHistory: BanHistory | undefined
+}
+
+/** What a run with these results has done to find a ban. */
+export const describeSearch = ({ plan, policy }: RunInput, searched: Searched, now: Moment): BanSearch => {
+  const guards = guardsAmong(searched.checks)
   const skipped = guardsAmong(plan.left).filter(({ reason }) => reason === 'skipped')
-  const notRun = [...listGuards(plan), ...skipped]
+  const notRun = [...listAllGuards(plan), ...skipped]
     .filter(({ check }) => !guards.some((one) => one.check === check))
     // `maintenance` has compared with whatever history `can-i` would find.
     .filter(({ check }) => policy.gate !== 'maintenance' || check.phase !== 'compared')
   return {
     guards,
-    notRun: notRun.map(({ check }) => check.id),
-    historyError: readError ?? findMissingComparison(snapshot),
-    hiddenBan: findHiddenBan(plan, snapshot),
+    notRun: [...new Set(notRun.map(({ check }) => check.id))],
+    history: searched.read.history ?? searched.lateHistory,
+    hiddenBan: findHiddenBan(plan, searched, now),
   }
 }
 
@@ -60,13 +105,35 @@ export const listComparingGuards = (checks: readonly PlannedCheck[]): readonly P
       neededFacts([check]).some((fact) => fact === facts.earlierSnapshot || fact === facts.history),
   )
 
-/** A history that is only read for the advice changes no finding, and so no exit code. */
-const findHiddenBan = (plan: Plan, snapshot: Snapshot): RestartBan | null => {
-  const history = findBanHistory(snapshot)
-  if (history?.isOnlyForAdvice !== true || history.earlier === undefined) return null
-  const compared = attachBanHistory(snapshot, { ...history, isOnlyForAdvice: false })
-  const guards = listComparingGuards(listGuards(plan)).map(planOnlyForBans)
-  const judged = judgeSnapshot(guards, compared, lifecycleOf(snapshot))
-  const { ban } = findingsOf(confirmedChecks(startConfirming(compared, judged)), compared).restarts
-  return ban === null || ban.mayPass ? null : { ...ban, isHidden: true }
+/** Whether the state of the cluster can lead to the advice to start or restart a node. */
+export const mayNeedRestart = (snapshot: Snapshot): boolean => lifecycleOf(snapshot).state !== 'serving'
+
+const advisesRestart = ({ judgements }: JudgedCheck): boolean =>
+  judgements
+    .flatMap(({ outcome }) => (outcome.kind === 'finding' ? outcome.drafts : []))
+    .some(({ draft }) => draft.texts.fix?.some((step) => stopsNode(draftOf(step))))
+
+const listAllGuards = (plan: Plan): readonly PlannedCheck[] => [
+  ...listGuards(plan),
+  ...(plan.skippedGuards ?? []),
+]
+
+/** The advice obeys the history, and each check that the selection has left out, as far as its facts were read. That changes no finding, and so no exit code. */
+const findHiddenBan = (
+  plan: Plan,
+  { checks, read, lateHistory }: Searched,
+  now: Moment,
+): RestartBan | null => {
+  if (!checks.some(advisesRestart) && !mayNeedRestart(read.snapshot)) return null
+  const all = listAllGuards(plan)
+  const comparing = listComparingGuards(all)
+  const left = all.filter((one) => {
+    const hasRun = checks.some(({ check }) => check === one.check)
+    if (comparing.includes(one)) return !hasRun || lateHistory?.earlier !== undefined
+    return !hasRun && !readsCostlyFacts(one.check)
+  })
+  const timeline = { startedMs: read.startedMs, reads: [{ ...read, history: read.history ?? lateHistory }] }
+  const next = searchBans(left, 'off')(timeline, { ...now, isAborted: true })
+  const ban = next.kind === 'done' ? next.result.ban : null
+  return ban?.isConfirmed === true ? { ...ban, isHidden: true } : null
 }

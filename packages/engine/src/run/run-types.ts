@@ -3,6 +3,7 @@ import type { ConfirmMode, Recording } from '@restate-preflight/core/host'
 import type { Clock } from '../clock.ts'
 import type { Report } from '../report/report.ts'
 import type { GatePolicy } from '../report/verdict.ts'
+import type { BanHistorySource } from '../select/ban-history.ts'
 import type { Plan } from '../select/plan.ts'
 import type { SnapshotSource } from '../source.ts'
 import type { WaiverSet } from '../waive/waiver.ts'
@@ -19,6 +20,8 @@ export interface RunInput {
   readonly policy: GatePolicy
   /** Given in a recorded run: returns why the earlier runs could not be read, or null. */
   readonly findHistoryError?: (() => ErrorRecord | null) | undefined
+  /** The history of a run that is not recorded. Only `maintenance` lets it change the result, and other runs use it for their advice. */
+  readonly history?: BanHistorySource | undefined
   /** Accepted problems. */
   readonly waivers?: WaiverSet | undefined
   readonly confirm: ConfirmMode
@@ -32,7 +35,7 @@ export interface RunInput {
   readonly runId: string
   /** Fires on interruption and on the run timeout, with the cause as reason. Collection then ends with the data that it has. */
   readonly signal: AbortSignal
-  readonly clock?: Clock
+  readonly clock?: Clock | undefined
   readonly onWait?: ((pending: number, ms: number) => void) | undefined
   /** Called before each pause while the run waits for the cluster to settle, with what it is waiting for. */
   readonly onSettling?: ((awaited: readonly string[], remainingMs: number) => void) | undefined

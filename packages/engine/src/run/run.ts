@@ -1,18 +1,15 @@
-import { lifecycleOf, neededFacts, trimsAtOnce } from '@restate-preflight/core/host'
-import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { neededFacts, trimsAtOnce } from '@restate-preflight/core/host'
+import { facts } from '@restate-preflight/core'
+import { abortCause } from '../abort-cause.ts'
 import { systemClock } from '../clock.ts'
 import { decideRun, type RunProgress } from './decide/decide-run.ts'
 import { type Decide, done } from '../drive/decide.ts'
 import { drive } from '../drive/drive.ts'
 import { repeatAfterStrayError } from '../judge/stray-errors.ts'
-import { askAboutStep } from '../report/gate-step.ts'
-import { leftOutTexts, type PlannedCheck } from '../select/plan.ts'
-import { describeSearch, dropIdleGuards, listChecksToRun } from './ban-search.ts'
-import { notingPrevious, recordingOf, wholeRun } from './recording.ts'
-import { draftReport } from '../report/build-report.ts'
-import { concludeReport } from '../report/conclude.ts'
-import { skipUncompared } from '../report/unread-history.ts'
-import { skipped } from '../judge/judged-check.ts'
+import type { PlannedCheck } from '../select/plan.ts'
+import { listChecksToRun, listFactsForAdvice, mayNeedRestart } from './ban-search.ts'
+import { notingPrevious, recordingOf } from './recording.ts'
+import { type EndedRun, reportRun } from './report-run.ts'
 import type { RunInput, RunResult } from './run-types.ts'
 import { everyRunReads } from '../source.ts'
 import { type NotPassed, untilPassed } from './until-passed.ts'
@@ -23,7 +20,7 @@ import { withMemberReads } from './member-reads.ts'
 export const runChecks = (input: RunInput): Promise<RunResult> =>
   repeatAfterStrayError(input.plan.planned, () => run(input))
 
-const run = (input: RunInput): Promise<RunResult> => {
+const run = async (input: RunInput): Promise<RunResult> => {
   const { source, signal, clock = systemClock } = input
   const decide =
     input.untilPassed === undefined
@@ -32,20 +29,32 @@ const run = (input: RunInput): Promise<RunResult> => {
   const watchesUploads = input.plan.planned.some(
     ({ check }) => check.tags.includes('snapshots') && neededFacts([check]).includes(facts.memberReads),
   )
-  return drive<RunResult, RunProgress | NotPassed>(decide, {
+  const isCompared = input.policy.gate === 'maintenance'
+  const { report, recording, ended } = await drive<Attempt, RunProgress | NotPassed>(decide, {
     source: withMemberReads(source, clock, { continues: input.isFrequent, watchesUploads }),
+    history: isCompared ? input.history : undefined,
     clock,
     signal,
     onProgress: (progress) => show(progress, input),
   })
+  const { snapshot } = ended.found
+  if (isCompared || input.history === undefined || !mayNeedRestart(snapshot)) return { report, recording }
+  // Each failed wait ends at its deadline, and the history has one of its own.
+  const untilInterrupted = abortCause(signal) === 'deadline' ? new AbortController().signal : signal
+  const history = await input.history.read(snapshot, untilInterrupted)
+  return { report: history === undefined ? report : reportRun(input, ended, history), recording }
+}
+
+interface Attempt extends RunResult {
+  readonly ended: EndedRun
 }
 
 const advisesTrim = ({ check }: PlannedCheck): boolean =>
   Object.values(check.messages).some(({ fix = [] }) => fix.some(trimsAtOnce))
 
 /** One run: timeline → decide → waive → report. */
-const decideReport = (input: RunInput): Decide<RunResult, RunProgress> => {
-  const { plan, policy, waivers, tool, also = [], settleMs = 0 } = input
+const decideReport = (input: RunInput): Decide<Attempt, RunProgress> => {
+  const { plan, policy, waivers, also = [], settleMs = 0 } = input
   const compared = new Set<string>()
   const { ofStep = [] } = plan
   const planned = listChecksToRun(input)
@@ -54,6 +63,7 @@ const decideReport = (input: RunInput): Decide<RunResult, RunProgress> => {
     ...neededFacts([...planned, ...ofStep].map(({ check }) => check)),
     // The snapshot destinations decide whether such a step is printed.
     ...(planned.some(advisesTrim) ? [facts.settings] : []),
+    ...listFactsForAdvice(input),
     ...also,
   ]
   const mayBeExcused = mayBeWaivedBy(waivers?.waivers ?? [])
@@ -72,49 +82,11 @@ const decideReport = (input: RunInput): Decide<RunResult, RunProgress> => {
   return (timeline, now) => {
     const next = decide(timeline, now)
     if (next.kind === 'read') return { ...next, handOver: undefined }
-    const { snapshot, lifecycle, first, rereads } = next.result
-    const found = dropIdleGuards(next.result.checks)
-    const readError = input.findHistoryError?.() ?? null
-    const unread = readError && skipUncompared(found, readError, plan.planned, snapshot)
-    const checks = unread?.checks ?? found
-    const left = plan.left.filter(({ check }) => !checks.some((one) => one.check === check))
-    const abortedBy = now.isAborted ? (now.interruptedBy ?? 'deadline') : null
-    const draft = draftReport({
-      tool,
-      lifecycle,
-      waivers,
-      withStore: input.withStore ?? needs.includes(facts.memberReads),
-      run: {
-        id: input.runId,
-        profile: input.profile,
-        cluster: input.cluster,
-        isFromFile: !input.source.live,
-        abortedBy,
-      },
-      snapshot: wholeRun(
-        snapshot,
-        timeline.reads.map((read) => read.snapshot),
-      ),
-      reads: [first, ...rereads],
-      checks: [...checks, ...left.map(({ check, reason }) => skipped(check, leftOutTexts[reason]))],
-      search: describeSearch(input, next.result.checks, snapshot, readError),
-      ...(unread && { history: unread.history }),
-      ...(readError === null && isFirstRecordedRun(input, snapshot) && { firstRecordedRun: true }),
-    })
-    const asked = askAboutStep(draft, ofStep, { gate: policy.gate, nowMs: now.nowMs }, snapshot)
-    return done({
-      report: concludeReport(asked, policy, { plan, nowMs: now.nowMs, abortedBy }),
-      recording: recordingOf(first, rereads, compared),
-    })
+    const ended = { found: next.result, timeline, now }
+    const recording = recordingOf(next.result.first, next.result.rereads, compared)
+    return done({ report: reportRun(input, ended), recording, ended })
   }
 }
-
-/** A cluster that does not answer may only not have been recognized in the history. */
-const isFirstRecordedRun = ({ plan, findHistoryError }: RunInput, snapshot: Snapshot): boolean =>
-  findHistoryError !== undefined &&
-  lifecycleOf(snapshot).state !== 'no-contact' &&
-  valueOf(snapshot, facts.earlierSnapshot) === undefined &&
-  plan.planned.some(({ check }) => check.phase === 'compared')
 
 const show = (progress: RunProgress | NotPassed, input: RunInput): void => {
   if (progress.kind === 'not-passed')

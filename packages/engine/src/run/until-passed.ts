@@ -16,11 +16,11 @@ export interface NotPassed {
  * The decision of `gate --wait`: repeats attempts of at most `attemptMs` until the gate passes or the run is aborted, and ends with the last
  * complete one. Pauses get longer while nothing changes.
  */
-export const untilPassed = <Progress>(
-  newAttempt: () => Decide<RunResult, Progress>,
+export const untilPassed = <Result extends RunResult, Progress>(
+  newAttempt: () => Decide<Result, Progress>,
   attemptMs: number,
-): Decide<RunResult, Progress | NotPassed> =>
-  repeatUntil<RunResult, Progress | NotPassed>({
+): Decide<Result, Progress | NotPassed> =>
+  repeatUntil<Result, Progress | NotPassed>({
     attempt: (previous) => {
       const attempt = newAttempt()
       return (timeline, now) => {
@@ -41,12 +41,12 @@ const listErrorCodes = ({ checks }: Report): readonly string[] => [
 ]
 
 /** An attempt that needs no more reads is complete, even if the run was aborted afterwards. */
-const within = <Progress>(
+const within = <Result, Progress>(
   deadlineMs: number,
-  attempt: Decide<RunResult, Progress>,
+  attempt: Decide<Result, Progress>,
   timeline: Timeline,
   now: Moment,
-): Next<RunResult, Progress> => {
+): Next<Result, Progress> => {
   const next = attempt(timeline, { ...now, isAborted: timeline.reads.at(-1)?.isCutShort ?? false })
   if (next.kind === 'done') return next
   const isOver = now.isAborted || Math.max(next.atMs ?? 0, now.nowMs) >= deadlineMs

@@ -37,47 +37,40 @@ export interface BanHistory {
   readonly comparison: HistoryComparison
   /** `policy.requireHistory` for restarts. */
   readonly requireHistory?: boolean | undefined
-  /** Set in a run whose result must not depend on the history. */
-  readonly isOnlyForAdvice?: boolean
   /** The snapshot of the last recorded run. */
   readonly earlier?: Snapshot | undefined
   /** Missing unless a check needs it. */
   readonly recorded?: RecordedHistory | undefined
 }
 
-/** Copies of a snapshot keep a symbol, and JSON drops it. */
-const key = Symbol('history for bans')
-
-type Carrier = Snapshot & { readonly [key]?: BanHistory }
-
-export const attachBanHistory = (snapshot: Snapshot, history: BanHistory): Carrier => ({
-  ...snapshot,
-  [key]: history,
-})
-
-/** Undefined if the command has no history. */
-export const findBanHistory = (snapshot: Carrier): BanHistory | undefined => snapshot[key]
+/** Finds the last recorded run of a cluster. */
+export interface BanHistorySource {
+  /** Loads the driver of the history while the cluster is read. */
+  readonly prepare?: () => void
+  /** Undefined if the snapshot does not show which cluster it is. Never rejects. */
+  readonly read: (snapshot: Snapshot, signal: AbortSignal) => Promise<BanHistory | undefined>
+}
 
 /** The error that leaves a restart in doubt; otherwise null. By default, a history that lacks the cluster is like no history. */
 export const findComparisonError = (
-  { error, isUnreadable }: HistoryComparison,
+  { error, isUnreadable }: { readonly error: ErrorRecord | null; readonly isUnreadable?: true | undefined },
   requireHistory: boolean | undefined,
 ): ErrorRecord | null => ((requireHistory ?? isUnreadable === true) ? error : null)
 
-/** The same for the history of a snapshot. */
-export const findMissingComparison = (snapshot: Snapshot): ErrorRecord | null => {
-  const history = findBanHistory(snapshot)
-  return history === undefined ? null : findComparisonError(history.comparison, history.requireHistory)
-}
-
 /** The snapshot as a recorded run would see it; undefined if there is nothing to compare with. */
-export const compareForBans = derived((snapshot: Snapshot): Snapshot | undefined => {
-  const { earlier, recorded, isOnlyForAdvice } = findBanHistory(snapshot) ?? {}
-  if (earlier === undefined || isOnlyForAdvice === true) return undefined
-  const compared = withEarlierSnapshot(snapshot, earlier)
-  if (recorded === undefined) return compared
-  return withFacts(compared, ofCluster(facts.history, collectedAt(recorded, snapshot.endedAt)))
-})
+export const compareForBans = (snapshot: Snapshot, history: BanHistory | undefined): Snapshot | undefined =>
+  history && prepareComparison(history)?.(snapshot)
+
+/** All checks get the same snapshot, so that they share what is derived from it. */
+const prepareComparison = derived(
+  ({ earlier, recorded }: BanHistory) =>
+    earlier &&
+    derived((snapshot: Snapshot): Snapshot => {
+      const compared = withEarlierSnapshot(snapshot, earlier)
+      if (recorded === undefined) return compared
+      return withFacts(compared, ofCluster(facts.history, collectedAt(recorded, snapshot.endedAt)))
+    }),
+)
 
 /** In one sentence. */
 export const describeComparison = ({ history, runAt, error }: HistoryComparison): string => {

@@ -22,7 +22,7 @@ import {
   refuseDuplicateChecks,
   severities,
 } from '@restate-preflight/core/host'
-import { compareForBans } from './ban-history.ts'
+import type { BanHistory } from './ban-history.ts'
 import { matchesPattern } from './matches-pattern.ts'
 
 /** The settings of a check in the configuration. */
@@ -71,6 +71,8 @@ export interface PlannedCheck {
   readonly advisory?: true
   /** Whether only its findings that forbid restarts are kept. */
   readonly isOnlyForBans?: true
+  /** What it compares with only to find a ban. */
+  readonly history?: BanHistory
   readonly options: { readonly [name: string]: unknown }
   /** Whether a waiver of the run may cover a finding. Default: none does. */
   readonly mayBeWaived?: (draft: FindingDraft) => boolean
@@ -87,6 +89,8 @@ export interface Plan {
   readonly explaining?: readonly PlannedCheck[]
   /** The checks that can forbid restarts, and are only left out for their cost or because they are not selected. Default: none. */
   readonly unplannedGuards?: readonly PlannedCheck[]
+  /** The built-in checks that can forbid restarts, and are skipped. The advice still obeys them. Default: none. */
+  readonly skippedGuards?: readonly PlannedCheck[]
   /** The checks with `facts.step` that are asked at the end of the run. Default: none. */
   readonly ofStep?: readonly PlannedCheck[]
   /** The IDs of the planned checks that the configuration requires. They need a result, also if the run does not reach what they read. Default: none. */
@@ -121,6 +125,7 @@ export const planChecks = (plugins: readonly Plugin[], selection: Selection): Pl
   const explaining: PlannedCheck[] = []
   const left: LeftOut[] = []
   const unplannedGuards: PlannedCheck[] = []
+  const skippedGuards: PlannedCheck[] = []
   for (const check of checks) {
     const setting = selection.settings[check.id]
     const reason = reasonToLeave(check, selection, setting)
@@ -128,6 +133,14 @@ export const planChecks = (plugins: readonly Plugin[], selection: Selection): Pl
     const isUnplanned = reason === 'not-selected' || (waits && reason === null)
     if (isUnplanned && check.onRequest !== true && canForbidRestarts(check))
       unplannedGuards.push(planOnlyForBans(plannedCheck(check, setting)))
+    // `--skip` is also the way past a custom check that is broken, so that one must not run at all.
+    if (
+      reason === 'skipped' &&
+      setting?.enabled !== false &&
+      !isCustomCheck(check.id) &&
+      canForbidRestarts(check)
+    )
+      skippedGuards.push(plannedCheck(check, setting))
     if (waits) {
       if (reason === null && canExplain(check))
         explaining.push({ ...plannedCheck(check, setting), required: false })
@@ -139,16 +152,20 @@ export const planChecks = (plugins: readonly Plugin[], selection: Selection): Pl
   const required = planned
     .filter((one) => one.required && selection.settings[one.check.id]?.required === true)
     .map(({ check }) => check.id)
-  return { planned, left, explaining, unplannedGuards, required }
+  return { planned, left, explaining, unplannedGuards, skippedGuards, required }
 }
 
-/** Checks that compare snapshots run only if there is an earlier snapshot. */
-export const checksFor = (planned: readonly PlannedCheck[], snapshot: Snapshot): readonly PlannedCheck[] => {
-  if (valueOf(snapshot, facts.earlierSnapshot) !== undefined) return planned
-  const comparesForBans = compareForBans(snapshot) !== undefined
+/** Checks that compare snapshots run only if there is an earlier snapshot. Those that can forbid restarts also get the history. */
+export const checksFor = (
+  planned: readonly PlannedCheck[],
+  snapshot: Snapshot,
+  history?: BanHistory,
+): readonly PlannedCheck[] => {
+  const hasEarlier = valueOf(snapshot, facts.earlierSnapshot) !== undefined
   return planned.flatMap((one) => {
-    if (one.check.phase !== 'compared') return one
-    return comparesForBans && canForbidRestarts(one.check) ? planOnlyForBans(one) : []
+    const canRun = hasEarlier || one.check.phase !== 'compared'
+    if (history?.earlier === undefined || !canForbidRestarts(one.check)) return canRun ? one : []
+    return { ...(canRun ? one : planOnlyForBans(one)), history }
   })
 }
 
@@ -172,7 +189,9 @@ export const planOnlyForBans = (planned: PlannedCheck): PlannedCheck => {
   return { ...planned, required: planned.required && !isOptional, isOnlyForBans: true }
 }
 
-const readsCostlyFacts = (check: Check): boolean => neededFacts([check]).some(({ costly }) => costly === true)
+/** Whether a check needs facts that most runs do not read. */
+export const readsCostlyFacts = (check: Check): boolean =>
+  neededFacts([check]).some(({ costly }) => costly === true)
 
 /** Checks that run only on request are not mentioned in other runs. */
 const waitsForRequest = (

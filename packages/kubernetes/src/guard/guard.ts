@@ -1,5 +1,5 @@
 import type { ErrorRecord } from '@restate-preflight/core'
-import type { Clock, PlannedCheck, SnapshotSource } from '@restate-preflight/engine'
+import type { BanHistorySource, Clock, PlannedCheck, SnapshotSource } from '@restate-preflight/engine'
 import type { CanIReport } from '@restate-preflight/maintenance'
 import type { KubernetesApi } from '../api.ts'
 
@@ -32,6 +32,8 @@ export interface Guard {
   readonly api: KubernetesApi
   /** Connects to the Restate cluster that has nodes at these fabric addresses. */
   readonly openCluster: (addresses: readonly string[]) => Promise<SnapshotSource & AsyncDisposable>
+  /** The history to compare with in one decision; undefined if there is none. */
+  readonly openHistory?: () => BanHistorySource | undefined
   /** Asks only the node at this fabric address, so that no other node can delay the reply. */
   readonly askNode: (address: string, signal: AbortSignal) => Promise<NodeReply>
   /** The checks that can forbid stopping any node. */

@@ -93,7 +93,7 @@ const askRestate = async (
 }
 
 const askCanI = async (
-  { tool, checks, clock, settings }: Omit<Guard, 'api'>,
+  { tool, checks, clock, settings, openHistory }: Omit<Guard, 'api'>,
   source: SnapshotSource,
   seen: WithNodes,
   signal: AbortSignal,
@@ -105,6 +105,7 @@ const askCanI = async (
   const { report, snapshot, caveats } = await canI({
     tool,
     source,
+    history: openHistory?.(),
     checks,
     clock,
     signal,

@@ -1,5 +1,5 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { neededFacts } from '@restate-preflight/core/host'
+import { lifecycleOf, neededFacts } from '@restate-preflight/core/host'
 import type { PlannedCheck } from '@restate-preflight/engine'
 import {
   checksOfStep,
@@ -17,19 +17,20 @@ import {
   type ReadRequest,
   type RecheckProgress,
   repeatUntil,
+  searchBans,
   silentNodes,
   type TimedRead,
   withMemberReads,
 } from '@restate-preflight/engine/parts'
 import { judgeNodeStep } from './custom-checks.ts'
-import { type ClusterReading, guarding } from '../question/danger.ts'
+import type { ClusterReading } from '../question/danger.ts'
 import type { Judged, Question } from '../question/question.ts'
 import { applyRules, type Ruling } from './rules.ts'
 import { type NodeSituation, situationOf } from '../question/situation.ts'
 import { withStoredCalls } from '../upgrade/with-stored-calls.ts'
 
 export interface AskInput
-  extends Pick<DriveInput, 'source' | 'signal' | 'clock'>, Pick<Question, 'to' | 'accepted'> {
+  extends Pick<DriveInput, 'source' | 'history' | 'signal' | 'clock'>, Pick<Question, 'to' | 'accepted'> {
   /** The step that is asked about, if it is known before the first read. Default: an upgrade if `to` is set. */
   readonly step?: Question['step']
   /** Only checks with `facts.step` or a `keepNodesRunning` message run. */
@@ -113,14 +114,15 @@ const asking =
       return { kind: 'read', request: requestFor(input.checks), deadlineMs: deadlineOf(kept) }
     if (kept.last !== undefined && (now.isAborted || timeline.reads.some(({ isCutShort }) => isCutShort)))
       return done(kept.last)
-    const guarded = guarding(input.checks, read.snapshot, timeline, now)
-    if (guarded.kind === 'read') return { ...guarded, deadlineMs: deadlineOf(kept) }
-    const reading = guarded.result
-    const question = kept.question ?? input.questionFor(read.snapshot)
+    const searched = searchBans(input.checks, 'findings')(timeline, now)
+    if (searched.kind === 'read') return { ...searched, deadlineMs: deadlineOf(kept), handOver: undefined }
+    const { snapshot, history } = read
+    const reading = { snapshot, history, lifecycle: lifecycleOf(snapshot), evidence: searched.result }
+    const question = kept.question ?? input.questionFor(snapshot)
     const situation = situationOf({
       ...reading,
       question,
-      custom: judgeNodeStep(input.checks, read.snapshot, question),
+      custom: judgeNodeStep(input.checks, snapshot, question),
       earlier: now.isLive ? kept.earlier.map((own) => ({ ...own, agoMs: read.endedMs - own.endedMs })) : null,
       startedMs: kept.startedMs,
       hasWaited: input.waitMs > 0 && (!now.isLive || now.nowMs >= kept.untilMs),

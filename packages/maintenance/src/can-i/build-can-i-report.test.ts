@@ -1,18 +1,16 @@
 import { facts } from '@restate-preflight/core'
 import { clusterBuilder, type ClusterBuilder, withExternalMetadata } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
-import { answerFor } from '../../test/answers.ts'
+import { answerFor, bannedBy, withoutResult } from '../../test/answers.ts'
 import { changeEpoch } from '../../test/changes.ts'
 import { buildCanIReport } from './build-can-i-report.ts'
-import { type Judged, noDetails } from '../question/question.ts'
 
-const reportOf = (builder: ClusterBuilder, danger: Judged | null = null) => {
-  const asked = answerFor(builder, { step: 'stop', nodes: new Set(), withLargest: true }, { danger })
+const reportOf = (builder: ClusterBuilder, asking = {}) => {
+  const asked = answerFor(builder, { step: 'stop', nodes: new Set(), withLargest: true }, asking)
   const tool = { name: 'restate-preflight', version: '0.0.0' }
   return buildCanIReport(asked, { tool, abortedBy: null })
 }
-const setsIn = (builder: ClusterBuilder, danger: Judged | null = null) =>
-  reportOf(builder, danger).largest?.sets
+const setsIn = (builder: ClusterBuilder, asking = {}) => reportOf(builder, asking).largest?.sets
 
 it('lists no nodes that can stop while the metadata store does not answer', () => {
   const builder = withExternalMetadata(clusterBuilder())
@@ -22,9 +20,8 @@ it('lists no nodes that can stop while the metadata store does not answer', () =
 })
 
 it('lists no nodes that can stop while a node that stops may not start again', () => {
-  const danger: Judged = { ...noDetails, answer: 'no', because: 'a node that stops now may not start again' }
   expect(setsIn(clusterBuilder())).toEqual([['N1'], ['N2'], ['N3']])
-  expect(setsIn(clusterBuilder(), danger)).toEqual([[]])
+  expect(setsIn(clusterBuilder(), bannedBy('acme/a'))).toEqual([[]])
 })
 
 it('lists no nodes that can stop if it depends on nodes that this machine cannot reach', () => {
@@ -48,7 +45,10 @@ it('lists no nodes that can stop while a partition gets another leader', () => {
 
 it('does not know which nodes can stop without the logs, or without the result of a check', () => {
   expect(reportOf(clusterBuilder().lose(facts.logs)).largest).toBeNull()
-  const doubt: Judged = { ...noDetails, answer: 'unknown', because: 'a check has no result' }
-  const asked = answerFor(clusterBuilder(), { step: 'stop', nodes: new Set(), withLargest: true }, { doubt })
+  const asked = answerFor(
+    clusterBuilder(),
+    { step: 'stop', nodes: new Set(), withLargest: true },
+    withoutResult,
+  )
   expect(buildCanIReport(asked, { tool: { name: '', version: '' }, abortedBy: null }).largest).toBeNull()
 })

@@ -1,11 +1,11 @@
 import { facts, type NodeEntry, valueOf, versionsInUse } from '@restate-preflight/core'
 import type { AbortCause } from '@restate-preflight/core/host'
 import { reportSchemaVersion, signalExitCode } from '@restate-preflight/engine'
-import { exitCodeByAnswer, findBanHistory } from '@restate-preflight/engine/parts'
+import { exitCodeByAnswer, isForbidden } from '@restate-preflight/engine/parts'
 import type { Asked } from './ask.ts'
 import type { CanIReport } from '../question/can-i-report.ts'
 import { largestWithinReach } from './reach.ts'
-import { findOpenDoubt, type NodeSituation } from '../question/situation.ts'
+import type { NodeSituation } from '../question/situation.ts'
 import { isInOutage } from './steadiness.ts'
 
 export interface CanIOptions {
@@ -15,10 +15,10 @@ export interface CanIOptions {
 
 /** The report with the answer. */
 export const buildCanIReport = (asked: Asked, { tool, abortedBy }: CanIOptions): CanIReport => {
-  const { snapshot, question } = asked.situation
+  const { snapshot, question, history } = asked.situation
   const configuration = valueOf(snapshot, facts.nodesConfiguration)
   const versions = configuration === undefined ? [] : versionsInUse(configuration)
-  const comparedWith = findBanHistory(snapshot)?.comparison
+  const comparedWith = history?.comparison
   return {
     schemaVersion: reportSchemaVersion,
     tool,
@@ -49,9 +49,11 @@ export const buildCanIReport = (asked: Asked, { tool, abortedBy }: CanIOptions):
 
 /** Null if it is not known which nodes can stop. */
 const largestIn = (situation: NodeSituation): CanIReport['largest'] => {
-  if ('unread' in situation || findOpenDoubt(situation) !== null) return null
+  if ('unread' in situation || situation.restarts.answer === 'unknown') return null
   const mustAllRun =
-    situation.danger !== null || situation.lifecycle.state === 'metadata-unavailable' || isInOutage(situation)
+    isForbidden(situation.restarts) ||
+    situation.lifecycle.state === 'metadata-unavailable' ||
+    isInOutage(situation)
   return mustAllRun ? { sets: [[]], count: 1, exact: true } : largestWithinReach(situation.parts)
 }
 

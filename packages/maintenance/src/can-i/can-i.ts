@@ -14,7 +14,10 @@ import { noteUnmeasuredDisks } from './weak-members.ts'
 
 export interface CanIInput
   extends
-    Pick<AskInput, 'source' | 'checks' | 'signal' | 'clock' | 'onWait' | 'onAnswer' | 'weakMembers'>,
+    Pick<
+      AskInput,
+      'source' | 'history' | 'checks' | 'signal' | 'clock' | 'onWait' | 'onAnswer' | 'weakMembers'
+    >,
     Pick<Question, 'step' | 'to' | 'downtimeMs' | 'accepted' | 'withLargest'> {
   readonly tool: CanIReport['tool']
   readonly nodes: NodeWords
@@ -63,7 +66,7 @@ export const canI = async (input: CanIInput): Promise<CanIResult> => {
 /** The largest sets that can stop depend on the disks, whatever the answer is. */
 const isRefusedAtOnce = (snapshot: Snapshot, input: CanIInput): boolean => {
   if (input.withLargest === true || 'problem' in nodesNamed(snapshot, input.nodes)) return false
-  const reading = { snapshot, lifecycle: lifecycleOf(snapshot), danger: null, doubt: null, uncompared: null }
+  const reading = { snapshot, lifecycle: lifecycleOf(snapshot), evidence: { ban: null, gaps: [] } }
   const question = questionIn(snapshot, input)
   const startedMs = Date.parse(snapshot.takenAt)
   return isRefusedWhateverDisks(

@@ -9,18 +9,17 @@ import {
   withExternalMetadata,
 } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
-import { answerFor, applyRule } from '../../test/answers.ts'
+import { answerFor, bannedBy, withoutResult, applyRule } from '../../test/answers.ts'
 import { changeNodes, freezeElection, setChains, storedOn } from '../../test/changes.ts'
 import { fiveNodes } from '../../test/five-nodes.ts'
 import { nodeDisputed } from './disputed.ts'
-import { type Judged, noDetails, type Question } from '../question/question.ts'
+import type { Question } from '../question/question.ts'
 import { rules } from './rules.ts'
 import type { Modelled } from '../question/situation.ts'
 import { nodeNotReady, recheckForReplicas } from './stopping.ts'
 import { memberStuck } from './weak-members.ts'
 
 const stop = (...nodes: readonly number[]): Question => ({ step: 'stop', nodes: new Set(nodes) })
-const objection = (answer: Judged['answer']): Judged => ({ ...noDetails, answer, because: 'of a check' })
 
 const withoutLeader = (partition: number): ClusterBuilder => {
   const follower = { plannedMode: 'follower', effectiveMode: 'follower' } as const
@@ -44,8 +43,9 @@ it.for([
   [['check:acme/a'], 'no'],
   [['check:acme/a', 'check:acme/b'], 'yes'],
 ] as const)('with %j of two consequences accepted, answers %s', ([accepted, expected]) => {
-  const danger: Judged = { ...objection('no'), consequences: ['check:acme/a', 'check:acme/b'] }
-  expect(answerFor(clusterBuilder(), { ...stop(1), accepted }, { danger }).answer).toBe(expected)
+  expect(answerFor(clusterBuilder(), { ...stop(1), accepted }, bannedBy('acme/a', 'acme/b')).answer).toBe(
+    expected,
+  )
 })
 
 it.for([
@@ -53,9 +53,7 @@ it.for([
   [[4, 5], true],
   [[5], false],
 ] as const)('only ignores a check without a result if all of %j are down', ([nodes, isInDoubt]) => {
-  const { situation } = answerFor(clusterBuilder({ nodes: 5 }).down('N5'), stop(...nodes), {
-    doubt: objection('not-now'),
-  })
+  const { situation } = answerFor(clusterBuilder({ nodes: 5 }).down('N5'), stop(...nodes), withoutResult)
   const rule = rules.find(({ name }) => name === 'check-without-result') ?? expect.unreachable()
   expect(rule.judge(situation) !== null).toBe(isInDoubt)
 })

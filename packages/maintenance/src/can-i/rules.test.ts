@@ -9,17 +9,15 @@ import {
   withExternalMetadata,
 } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
-import { answerFor } from '../../test/answers.ts'
+import { answerFor, bannedBy, withoutResult } from '../../test/answers.ts'
 import { beforeUpgrade, withDelayedSends, withVersions } from '../../test/upgrades.ts'
-import { type Judged, noDetails, type Question } from '../question/question.ts'
+import type { Judged, Question } from '../question/question.ts'
 import { rules } from './rules.ts'
 import type { Asking } from '../question/situation.ts'
 
 const stop = (...nodes: readonly number[]): Question => ({ step: 'stop', nodes: new Set(nodes) })
 const remove = (...nodes: readonly number[]): Question => ({ step: 'remove', nodes: new Set(nodes) })
 const pause = (node: number): Question => ({ step: 'restart', nodes: new Set([node]), downtimeMs: 120_000 })
-
-const objection = (answer: Judged['answer']): Judged => ({ ...noDetails, answer, because: 'of a check' })
 
 /** A live cluster that looked like this some time ago. */
 const after = (builder: ClusterBuilder, agoMs = 100): Partial<Asking> => {
@@ -174,7 +172,7 @@ type Row = readonly [
 const upgrade: Question = { ...stop(1), step: 'upgrade', to: '1.8.1' }
 
 const table: readonly Row[] = [
-  ['node-may-not-start-again', 'no', clusterBuilder().lose(facts.logs), stop(1), { danger: objection('no') }],
+  ['node-may-not-start-again', 'no', clusterBuilder().lose(facts.logs), stop(1), bannedBy('acme/a')],
   ['metadata-unread', 'unknown', clusterBuilder().lose(facts.logs), stop(1)],
   ['version-unsupported', 'no', clusterBuilder(), { ...pause(1), step: 'upgrade', to: '1.6.2' }],
   ['version-unknown', 'unknown', withVersions(null), { ...pause(1), step: 'upgrade', to: '1.6.2' }],
@@ -191,7 +189,7 @@ const table: readonly Row[] = [
   ['metadata-writes-refused', 'no', writing(9, 7), stop(1), after(writing(9, 3), 6_000)],
   ['metadata-writes-refused', 'no', writing(9, 7), pause(1), after(writing(9, 3), 6_000)],
   ['only-node', 'no', clusterBuilder({ nodes: 1 }), stop(1)],
-  ['component-stops', 'no', clusterBuilder().down('N3'), stop(1), { doubt: objection('unknown') }],
+  ['component-stops', 'no', clusterBuilder().down('N3'), stop(1), withoutResult],
   ['metadata-store-silent', 'no', silentStore(), stop(1)],
   ['metadata-store-silent', 'no', silentStore().down('N3'), pause(1)],
   ['metadata-writes-in-doubt', 'not-now', writing(9, 7), stop(1), after(writing(9, 6), 2_000)],
@@ -263,7 +261,7 @@ const table: readonly Row[] = [
   ['snapshots-missing', 'no', withDestination(null, clusterBuilder({ nodes: 4 })), remove(4)],
   ['node-still-used', 'no', clusterBuilder({ nodes: 4 }), remove(4)],
   ['replicas-unread', 'unknown', withSpare().lose(facts.epoch, '1'), remove(4)],
-  ['check-without-result', 'unknown', clusterBuilder(), stop(1), { doubt: objection('unknown') }],
+  ['check-without-result', 'unknown', clusterBuilder(), stop(1), withoutResult],
   [
     'largest-out-of-reach',
     'unknown',

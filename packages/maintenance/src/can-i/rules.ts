@@ -1,11 +1,17 @@
 import type { Action } from '@restate-preflight/core'
 import { actionsFor, keepSafeSteps, toAction } from '@restate-preflight/core/host'
-import { unreadText } from '@restate-preflight/engine/parts'
+import { isForbidden, unreadText } from '@restate-preflight/engine/parts'
 import { judgeHangingCalls } from './calls.ts'
 import { customCheckRefuses } from './custom-checks.ts'
 import { nodeDisputed } from './disputed.ts'
 import { noteReplacedPods } from './last-steps.ts'
 import { isPauseAccepted, pauseAccepted } from './pause.ts'
+import {
+  noteAcceptedRestarts,
+  refuseIfUnknown,
+  refuseUnderBan,
+  refuseUnknownStart,
+} from '../question/danger.ts'
 import { type Judged, noDetails, stepToAccept } from '../question/question.ts'
 import { largestOutOfReach, nodeHidden, nodeOutOfReach } from './reach.ts'
 import * as removal from './removal.ts'
@@ -33,7 +39,7 @@ export interface Ruling extends Judged {
 /** The answer of the first rule that applies, and whose consequences are not accepted. */
 export const applyRules = (situation: NodeSituation): Ruling => {
   const { accepted = [] } = situation.question
-  const overridden: string[] = []
+  const overridden = [...noteAcceptedRestarts(situation)]
   for (const { name, judge } of rules) {
     const given = judge(situation)
     if (given === null) continue
@@ -64,9 +70,9 @@ export const applyRules = (situation: NodeSituation): Ruling => {
 
 /** The steps of an answer that may be printed. */
 export const finishSteps = (judged: Judged, situation: NodeSituation): readonly Action[] => {
-  const { snapshot, lifecycle, question, danger } = situation
+  const { snapshot, lifecycle, question, restarts } = situation
   const leaving = question.step === 'remove' ? question.nodes : undefined
-  if (leaving !== undefined && danger === null && lifecycle.state === 'metadata-unavailable')
+  if (leaving !== undefined && !isForbidden(restarts) && lifecycle.state === 'metadata-unavailable')
     return [
       findOutWhy('No node can join or leave until the metadata store answers. To see how to bring it back:'),
     ]
@@ -124,14 +130,15 @@ const metadataUnread = (situation: NodeSituation): Judged | null =>
     : null
 
 /** A node that is down can do no harm until it starts, and then only with the damage that the history would show. */
-const judgeDoubts = ({ doubt, uncompared, areDown, question: { step } }: Modelled): Judged | null => {
-  if (!areDown) return doubt ?? uncompared
-  return step === 'stop' || step === 'remove' ? null : uncompared
+const judgeGaps = (situation: Modelled): Judged | null => {
+  const { step } = situation.question
+  if (!situation.areDown) return refuseIfUnknown(situation)
+  return step === 'stop' || step === 'remove' ? null : refuseUnknownStart(situation)
 }
 
 /** In the order in which they are tried. The rules that say yes come last, so a yes means that no rule objects. */
 export const rules: readonly NodeRule<NodeSituation>[] = [
-  { name: 'node-may-not-start-again', judge: ({ danger }) => danger },
+  { name: 'node-may-not-start-again', judge: refuseUnderBan },
   { name: 'metadata-unread', judge: metadataUnread },
   ...modelled([
     { name: 'version-unsupported', judge: versionUnsupported },
@@ -167,7 +174,7 @@ export const rules: readonly NodeRule<NodeSituation>[] = [
     { name: 'snapshots-missing', judge: removal.snapshotsMissing },
     { name: 'node-still-used', judge: removal.nodeStillUsed },
     { name: 'replicas-unread', judge: removal.replicasUnread },
-    { name: 'check-without-result', judge: judgeDoubts },
+    { name: 'check-without-result', judge: judgeGaps },
     { name: 'largest-out-of-reach', judge: largestOutOfReach },
     { name: 'calls-hang', judge: judgeHangingCalls },
     { name: 'leaders-changing', judge: steadiness.leadersChanging },

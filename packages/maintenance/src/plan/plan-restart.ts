@@ -1,13 +1,13 @@
 import type { Snapshot } from '@restate-preflight/core'
 import { lifecycleOf, partsOf } from '@restate-preflight/core/host'
 import { exitCodes, reportSchemaVersion } from '@restate-preflight/engine'
-import { findBanHistory } from '@restate-preflight/engine/parts'
 import { type Asked, askCluster, type AskInput } from '../can-i/ask.ts'
 import type { PlanReport } from './plan-report.ts'
 import { customCheckRefuses, judgeNodeStep } from '../can-i/custom-checks.ts'
 import { type Judged, type Question, unlessAccepted } from '../question/question.ts'
 import { finishSteps } from '../can-i/rules.ts'
-import { findOpenDoubt, type Modelled } from '../question/situation.ts'
+import { refuseIfUnknown, refuseUnderBan } from '../question/danger.ts'
+import type { Modelled } from '../question/situation.ts'
 import { nodeWouldExit } from '../can-i/would-exit.ts'
 import { type PlannedNode, planQuestion, restartOrder } from './rolling-plan.ts'
 import { judgeDelayedSends, judgeUnreadSends } from '../upgrade/delayed-sends.ts'
@@ -19,7 +19,7 @@ import { waysToRun } from '../can-i/ways-to-run.ts'
 
 export interface PlanInput
   extends
-    Pick<AskInput, 'source' | 'checks' | 'signal' | 'clock' | 'onWait'>,
+    Pick<AskInput, 'source' | 'history' | 'checks' | 'signal' | 'clock' | 'onWait'>,
     Pick<Question, 'to' | 'downtimeMs' | 'accepted'> {
   readonly tool: PlanReport['tool']
 }
@@ -39,9 +39,9 @@ export const planRestart = async (
 /** `asked` is the answer for the first node. */
 const buildPlanReport = (asked: Asked, { tool, checks }: PlanInput): PlanReport => {
   const { situation, answer, because, nextSteps } = asked
-  const { question, danger, snapshot } = situation
+  const { question, history, snapshot } = situation
   const { to } = question
-  const comparedWith = findBanHistory(snapshot)?.comparison
+  const comparedWith = history?.comparison
   const base = {
     schemaVersion: reportSchemaVersion,
     tool,
@@ -55,9 +55,9 @@ const buildPlanReport = (asked: Asked, { tool, checks }: PlanInput): PlanReport 
   }
   if ('unread' in situation)
     return { ...base, stoppedBy: because, nextSteps, exitCode: exitCodes.inconclusive }
-  const isForbidden = asked.rule === 'node-may-not-start-again'
+  const ban = refuseUnderBan(situation)
   const refusal =
-    (isForbidden && answer === 'no' ? danger : null) ??
+    (ban?.answer === 'no' ? ban : null) ??
     exitingNode(situation) ??
     versionUnsupported(situation) ??
     migrationTooLong(situation) ??
@@ -73,7 +73,7 @@ const buildPlanReport = (asked: Asked, { tool, checks }: PlanInput): PlanReport 
     }
   const nodes = nodesLeft(snapshot, to)
   if (nodes.length === 0) return { ...base, stoppedBy: null, exitCode: exitCodes.passed }
-  const doubt = findOpenDoubt(situation) ?? judgeUnreadSends(situation)
+  const doubt = refuseIfUnknown(situation) ?? judgeUnreadSends(situation)
   if (doubt !== null)
     return {
       ...base,
@@ -87,7 +87,7 @@ const buildPlanReport = (asked: Asked, { tool, checks }: PlanInput): PlanReport 
     nodes,
     stoppedBy: null,
     notes: [...notes, ...(answer === 'yes' ? [] : [`The first node has to wait: ${because}.`])],
-    nextSteps: [...nextSteps, ...(isForbidden ? [] : waysToRun(question, snapshot))],
+    nextSteps: [...nextSteps, ...(ban === null ? waysToRun(question, snapshot) : [])],
     exitCode: exitCodes.passed,
   }
 }

@@ -24,7 +24,10 @@ export type RollEvent =
   | { readonly kind: 'waiting'; readonly because: string; readonly leftMs: number }
   | { readonly kind: 'restarting' | 'restarted'; readonly node: PlannedNode }
 
-export interface RollInput extends Pick<AskInput, 'source' | 'checks' | 'signal' | 'clock' | 'onWait'> {
+export interface RollInput extends Pick<
+  AskInput,
+  'source' | 'history' | 'checks' | 'signal' | 'clock' | 'onWait'
+> {
   /** The new version, for an upgrade. Nodes that run it or a newer one are skipped. */
   readonly to: string | undefined
   /** IDs of nodes that restarted in an earlier run. */

@@ -1,12 +1,11 @@
 import { type Check, defineCheck, errorRecord, facts, type Snapshot } from '@restate-preflight/core'
-import { attachBanHistory, systemClock } from '@restate-preflight/engine'
+import { type BanHistory, systemClock } from '@restate-preflight/engine'
 import { aged, testClock } from '@restate-preflight/engine/test/runs'
 import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
-import { answerFor } from '../../test/answers.ts'
+import { answerFor, withoutResult } from '../../test/answers.ts'
 import { fiveNodes } from '../../test/five-nodes.ts'
 import { askCluster, type AskInput } from '../can-i/ask.ts'
-import { noDetails } from './question.ts'
 
 const check = defineCheck({
   id: 'test/guard',
@@ -129,8 +128,7 @@ describe('a finding that forbids restarts', () => {
     ['counts for a node that was not asked', fiveNodes().down('N5', 'RP3004'), [5], 'unknown'],
     ['counts if no node is named', clusterBuilder(), [], 'unknown'],
   ])('without a result, %s', (_, builder, nodes, answer) => {
-    const doubt = { ...noDetails, answer: 'unknown', because: 'the check failed' } as const
-    expect(answerFor(builder, { step: 'restart', nodes: new Set(nodes) }, { doubt }).answer).toBe(answer)
+    expect(answerFor(builder, { step: 'restart', nodes: new Set(nodes) }, withoutResult).answer).toBe(answer)
   })
 
   const forEachNode = defineCheck({
@@ -181,9 +179,13 @@ describe('a finding that forbids restarts', () => {
     expect(asked.answer).toBe(answer)
   })
 
-  it('is not needed while the metadata store does not answer, because no node may stop then', async () => {
+  it.each([
+    ['is not needed while the metadata store lacks its quorum', ['N1', 'N3'], 'none'],
+    ['is needed while a majority only has to elect a leader', [], 'unknown'],
+  ])('%s', async (_, down, answer) => {
     const builder = clusterBuilder().lose(facts.storedAfter)
     for (const node of ['N1', 'N2', 'N3']) builder.lose(facts.linearizableRead, node, 'RP4003')
+    for (const node of down) builder.down(node)
     const guard = defineCheck({
       id: 'test/versions',
       should: 'the versions are correct',
@@ -199,10 +201,9 @@ describe('a finding that forbids restarts', () => {
       signal: new AbortController().signal,
       clock: systemClock,
     })
-    const { danger, doubt, lifecycle } = situation
-    expect({ danger, doubt, state: lifecycle.state }).toEqual({
-      danger: null,
-      doubt: null,
+    const { restarts, lifecycle } = situation
+    expect({ answer: restarts.answer, state: lifecycle.state }).toEqual({
+      answer,
       state: 'metadata-unavailable',
     })
   })
@@ -220,9 +221,10 @@ describe('what is missing', () => {
     },
   })
 
-  const answerWith = async (snapshot: Snapshot, checks: AskInput['checks'] = []) => {
+  const answerWith = async (snapshot: Snapshot, checks: AskInput['checks'] = [], history?: BanHistory) => {
     const { answer } = await askCluster({
       source: { live: false, collect: async () => snapshot },
+      history: { read: async () => history },
       checks,
       questionFor: () => ({ step: 'restart', nodes: new Set([2]) }),
       waitMs: 0,
@@ -245,6 +247,6 @@ describe('what is missing', () => {
     ['yes', null],
   ])('decides about a required history: %s', async (answer, error) => {
     const history = { requireHistory: true, comparison: { history: 'history.db', runAt: null, error } }
-    expect(await answerWith(attachBanHistory(clusterBuilder().build(), history))).toBe(answer)
+    expect(await answerWith(clusterBuilder().build(), [], history)).toBe(answer)
   })
 })

@@ -1,67 +1,65 @@
 import { type Lifecycle, preflight, type Snapshot } from '@restate-preflight/core'
-import { actionsFor, cautionFor, lifecycleOf, toAction } from '@restate-preflight/core/host'
-import type { PlannedCheck } from '@restate-preflight/engine'
+import { actionsFor, cautionFor, toAction } from '@restate-preflight/core/host'
+import type { BanHistory } from '@restate-preflight/engine'
 import {
-  checksFor,
-  confirming,
-  done,
-  type Done,
-  findingsOf,
-  findMissingComparison,
-  guardsAmong,
-  judgeSnapshot,
-  type Moment,
-  type NextRead,
-  planOnlyForBans,
-  type RecheckProgress,
+  acceptsNoHistory,
+  isForbidden,
+  judgeRestarts,
+  nameBanToAccept,
+  type RestartAnswer,
   type RestartBan,
-  type RestartDoubt,
-  type Timeline,
+  type RestartEvidence,
+  type RestartGap,
 } from '@restate-preflight/engine/parts'
-import { type Judged, noDetails } from './question.ts'
+import { type Judged, noDetails, type Question } from './question.ts'
 
-/** A snapshot with the state of the cluster, and the results of the checks that can forbid stopping any node. */
+/** A snapshot with the state of the cluster, and what the checks that can forbid stopping any node have found. */
 export interface ClusterReading {
   readonly snapshot: Snapshot
   readonly lifecycle: Lifecycle
-  /** The answer to every question while nodes that stop may not start again, or lose data that only they have; otherwise null. */
-  readonly danger: Judged | null
-  /** The answer instead of yes while a check has no result; otherwise null. */
-  readonly doubt: Judged | null
-  /** The answer instead of yes while the history cannot be compared; otherwise null. */
-  readonly uncompared: Judged | null
+  readonly evidence: RestartEvidence
+  readonly history?: BanHistory | undefined
 }
 
-/**
- * Runs these checks on the first read of a timeline. Their findings are re-checked like in any run, because nodes need a few seconds to notice
- * changed metadata.
- */
-export const guarding = (
-  checks: readonly PlannedCheck[],
-  snapshot: Snapshot,
-  timeline: Timeline,
-  now: Moment,
-): Done<ClusterReading> | Omit<NextRead<never, RecheckProgress>, 'handOver'> => {
-  const lifecycle = lifecycleOf(snapshot)
-  const guards = guardsAmong(checks).map(planOnlyForBans)
-  const judged = judgeSnapshot(checksFor(guards, snapshot), snapshot, lifecycle)
-  const policy = { mode: 'findings', failOn: 'low', showsOnlyWorst: true, mayBeExcused: () => false } as const
-  const next = confirming({ ...policy, judged })(timeline, now)
-  if (next.kind === 'read') return next
-  const search = { guards: next.result.checks, notRun: [], historyError: findMissingComparison(snapshot) }
-  const { ban, doubts } = findingsOf(search.guards, snapshot, [], { search }).restarts
-  return done({
-    snapshot,
-    lifecycle,
-    danger: ban && refuseForBan(ban, snapshot),
-    doubt: refuseForCheck(doubts),
-    uncompared: refuseForHistory(doubts),
-  })
+/** The answer about restarts for a question. Only `--accept` and `requireHistory` weaken it. */
+export const answerRestarts = (
+  { evidence, history }: ClusterReading,
+  { accepted }: Pick<Question, 'accepted'>,
+): RestartAnswer => judgeRestarts(evidence, { accept: accepted, requireHistory: history?.requireHistory })
+
+interface Answered extends ClusterReading {
+  readonly restarts: RestartAnswer
 }
 
-const refuseForBan = (ban: RestartBan, snapshot: Snapshot): Judged => {
+/** The answer to every question while nodes that stop may not start again, or lose data that only they have; otherwise null. */
+export const refuseUnderBan = ({ restarts, snapshot }: Answered): Judged | null =>
+  isForbidden(restarts) ? describeBan(restarts.ban, snapshot) : null
+
+/** The answer instead of yes while a ban may have been missed; otherwise null. */
+export const refuseIfUnknown = ({ restarts }: Answered): Judged | null =>
+  restarts.answer === 'unknown' ? describeGap(restarts.gaps[0]) : null
+
+/** The same for a node that is down. */
+export const refuseUnknownStart = ({ restarts }: Answered): Judged | null =>
+  restarts.isStartUnknown ? describeGap(findHistoryGap(restarts)) : null
+
+/** A note for each refusal that `--accept` has overridden. */
+export const noteAcceptedRestarts = (answered: Answered): readonly string[] => {
+  const { restarts, snapshot } = answered
+  const unaccepted = answerRestarts(answered, {})
+  const overridden = [
+    isForbidden(unaccepted) && !isForbidden(restarts) ? describeBan(unaccepted.ban, snapshot) : null,
+    restarts.isStartUnknown ? null : describeGap(findHistoryGap(unaccepted)),
+  ]
+  return overridden.flatMap((refusal) => (refusal === null ? [] : `Accepted: ${refusal.because}.`))
+}
+
+const findHistoryGap = ({ gaps }: RestartAnswer): RestartGap | undefined =>
+  gaps.find(({ cause }) => cause === 'history')
+
+const describeBan = (ban: RestartBan, snapshot: Snapshot): Judged => {
   const { summary, actions, targets } = ban.finding
-  const consequences = ban.checks.map((check) => `check:${check}`)
+  const consequences = ban.checks.map(nameBanToAccept)
   const caution = cautionFor(snapshot, ban.finding)
   if (caution !== null)
     return {
@@ -81,25 +79,21 @@ const refuseForBan = (ban: RestartBan, snapshot: Snapshot): Judged => {
   }
 }
 
-const refuseForCheck = (doubts: readonly RestartDoubt[]): Judged | null => {
-  const doubt = doubts.find((one) => one.cause === 'no-result')
-  if (doubt === undefined) return null
+const describeGap = (gap: RestartGap | undefined): Judged | null => {
+  if (gap === undefined) return null
+  if (gap.cause === 'history')
+    return {
+      ...noDetails,
+      answer: 'unknown',
+      because: 'nothing was compared with the history, which can show damage that forbids restarts',
+      nextSteps: actionsFor(gap.error),
+      consequences: [acceptsNoHistory],
+    }
+  const reason = gap.cause === 'no-result' && gap.error ? `: ${gap.error.message}` : ''
   return {
     ...noDetails,
     answer: 'unknown',
-    because: `${doubt.check} has no result, and could forbid this: ${doubt.error.message}`,
-    nextSteps: [toAction({ text: 'Find out why:', command: preflight('check', doubt.check) })],
-  }
-}
-
-const refuseForHistory = (doubts: readonly RestartDoubt[]): Judged | null => {
-  const doubt = doubts.find((one) => one.cause === 'history')
-  if (doubt === undefined) return null
-  return {
-    ...noDetails,
-    answer: 'unknown',
-    because: 'nothing was compared with the history, which can show damage that forbids restarts',
-    nextSteps: actionsFor(doubt.error),
-    consequences: ['no-history'],
+    because: `${gap.check} has no result, and could forbid this${reason}`,
+    nextSteps: [toAction({ text: 'Find out why:', command: preflight('check', gap.check) })],
   }
 }

@@ -11,9 +11,9 @@ import {
   without,
 } from '@restate-preflight/core'
 import { beforeStep, disputesIn, factOf, lifecycleOf, partsOf, isDown } from '@restate-preflight/core/host'
-import type { StepResults } from '@restate-preflight/engine/parts'
-import type { ClusterReading } from './danger.ts'
-import type { Judged, Question } from './question.ts'
+import type { RestartAnswer, StepResults } from '@restate-preflight/engine/parts'
+import { answerRestarts, type ClusterReading } from './danger.ts'
+import type { Question } from './question.ts'
 import { componentsForRemoval } from './removal-components.ts'
 import { markStalledAsWorking } from './seen-alive.ts'
 
@@ -35,11 +35,16 @@ export interface EarlierReading extends Pick<ClusterReading, 'snapshot' | 'lifec
   readonly agoMs: number
 }
 
+/** With what is left against restarts, after all that the question accepts. */
+interface Answered extends Asking {
+  readonly restarts: RestartAnswer
+}
+
 /** Everything that the rules of `can-i` may look at. */
-export type NodeSituation = Modelled | (Asking & { readonly unread: ErrorRecord })
+export type NodeSituation = Modelled | (Answered & { readonly unread: ErrorRecord })
 
 /** A question about a cluster whose metadata could be read. */
-export interface Modelled extends Asking {
+export interface Modelled extends Answered {
   readonly parts: ClusterParts
   readonly components: readonly Component[]
   /** What would stop without the nodes. */
@@ -54,11 +59,12 @@ export interface Modelled extends Asking {
 
 export const situationOf = (asking: Asking): NodeSituation => {
   const { question, earlier } = asking
+  const restarts = answerRestarts(asking, question)
   // The steps of a removal restart other nodes, so they must not count on a node that may hang.
   const snapshot =
     question.step === 'remove' ? asking.snapshot : markStalledAsWorking(asking.snapshot, question.nodes)
   const known = partsOf(snapshot, snapshot === asking.snapshot ? asking.lifecycle : lifecycleOf(snapshot))
-  if ('unread' in known) return { ...asking, unread: known.unread }
+  if ('unread' in known) return { ...asking, restarts, unread: known.unread }
   const [oldest] = earlier ?? []
   const previous = earlier?.at(-1)
   const parts = beforeStep({
@@ -80,16 +86,13 @@ export const situationOf = (asking: Asking): NodeSituation => {
   return {
     ...asking,
     ...modelOf(parts),
+    restarts,
     parts,
     withoutRepository,
     isOnlyPause: isOnlyPause(parts, withoutRepository.effect, asking),
     areDown: question.nodes.size > 0 && [...question.nodes].every((id) => isSilentIn(snapshot, id)),
   }
 }
-
-/** Why a ban may have been missed, unless the user has accepted that; otherwise null. */
-export const findOpenDoubt = ({ doubt, uncompared, question: { accepted = [] } }: Asking): Judged | null =>
-  doubt ?? (uncompared?.consequences?.every((one) => accepted.includes(one)) === true ? null : uncompared)
 
 /** Whether something would stop, and continue with all data when the nodes are back. */
 const isOnlyPause = (

@@ -75,9 +75,9 @@ export abstract class NodeQuestion extends PreflightCommand {
     const waitMs = durationOf('wait', flags.wait, '5m') ?? 0
     using run = startRun(flags, settings, { prepared, timeoutMs: settings.timeoutMs + waitMs })
     const { signal, progress } = run
-    const { withBanHistory } = await import('../../history/ban-history.ts')
+    const { openBanHistory } = await import('../../history/ban-history.ts')
     const checks = prepared.plan.planned
-    await using source = withBanHistory(await run.open(), { settings, config: loaded.config, checks })
+    await using source = await run.open()
     if (kubeNode !== undefined) {
       const { api, namespace } = await kubernetesOf(settings)
       const { requireKubeNode } = await import('@restate-preflight/kubernetes')
@@ -87,6 +87,7 @@ export abstract class NodeQuestion extends PreflightCommand {
     const { report, snapshot } = await canI({
       tool: this.tool,
       source,
+      history: openBanHistory(source, { settings, config: loaded.config, checks }),
       checks,
       step,
       nodes: { names, zone: flags.zone, kubeNode },

@@ -2,7 +2,7 @@ import type { PlannedCollector } from '@restate-preflight/engine'
 import type { KubernetesApi } from '@restate-preflight/kubernetes'
 import type { GuardProcess } from '@restate-preflight/kubernetes/guard'
 import { connect } from '../../connect/connection.ts'
-import { type BanSearch, findHistory, withBanHistory } from '../../history/ban-history.ts'
+import { type BanSearch, findHistory, openBanHistory } from '../../history/ban-history.ts'
 import { findSharedRun } from '../../history/shared-run.ts'
 import { showProgress } from '../../output/progress.ts'
 import { openSource } from '../../connect/source.ts'
@@ -20,7 +20,7 @@ export const clusterOpener = async (
   search: BanSearch,
   api: KubernetesApi,
   collectors: readonly PlannedCollector[],
-): Promise<Pick<GuardProcess, 'openCluster' | 'askNode'>> => {
+): Promise<Pick<GuardProcess, 'openCluster' | 'openHistory' | 'askNode'>> => {
   const { settings } = search
   const silent = showProgress({ isTerminal: false, width: 0, color: false })
   // In a pod, nodes are reached by IP, so a drain that moves the DNS server does no harm. Elsewhere, port-forwards are not used: they
@@ -35,8 +35,8 @@ export const clusterOpener = async (
   // The default file belongs to a user, and not to a server.
   const location = settings.history === null ? (findSharedRun(api) ?? null) : findHistory(settings)
   return {
-    openCluster: async (ofPods) =>
-      withBanHistory(await open(ofPods), search, { timeoutMs: maxHistoryMs, location }),
+    openCluster: open,
+    openHistory: () => openBanHistory({ live: true }, search, { timeoutMs: maxHistoryMs, location }),
     askNode: async (address, signal) => {
       // A node reports its identity from memory, so that takes no longer than a connection.
       const rpcTimeoutMs = Math.min(settings.rpcTimeoutMs, settings.connectTimeoutMs, maxReplyMs)

@@ -4,7 +4,7 @@ import { isAboutServices, isCustomCheck, neededFacts } from '@restate-preflight/
 import { type PlannedCheck, runChecks, type RunInput } from '@restate-preflight/engine'
 import { guardsAmong } from '@restate-preflight/engine/parts'
 
-interface FaultSearch extends Pick<RunInput, 'source' | 'signal'> {
+interface FaultSearch extends Pick<RunInput, 'source' | 'history' | 'signal'> {
   readonly checks: readonly PlannedCheck[]
   readonly tool: Omit<RunInput['tool'], 'plugins'>
 }

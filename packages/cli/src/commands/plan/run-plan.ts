@@ -18,7 +18,7 @@ import {
   rollThrough,
 } from '@restate-preflight/maintenance'
 import { printable } from '@restate-preflight/reporters/formats'
-import { type BanSearch, withBanHistory } from '../../history/ban-history.ts'
+import { type BanSearch, openBanHistory } from '../../history/ban-history.ts'
 import type { CommandRun } from '../../running/command-run.ts'
 import { showWaiting } from '../../running/show-waiting.ts'
 import { findNodeFault } from './find-node-fault.ts'
@@ -47,11 +47,13 @@ export const runPlan = async (
 ): Promise<{ readonly report: PlanReport; readonly snapshot: Snapshot }> => {
   const { checks, tool, to, command, waitMs, downtimeMs, accepted, stateFile } = input
   if (command !== undefined) refuseWithoutNode(command)
-  await using source = withBanHistory(await run.open(), input)
+  await using source = await run.open()
+  const history = openBanHistory(source, input)
   const { signal, progress } = run
   const { report: plan, snapshot } = await planRestart({
     tool,
     source,
+    history,
     checks,
     to,
     downtimeMs,
@@ -75,6 +77,7 @@ export const runPlan = async (
   let spared: PlannedNode | undefined
   const rolled = await rollThrough({
     source,
+    history,
     checks,
     to,
     done: state.done,
@@ -108,7 +111,7 @@ export const runPlan = async (
   const canContinue = rolled.stoppedBy !== null && rolled.asked?.rule !== 'only-node'
   // An answer of `can-i` has its own steps.
   const isUnexplained = rolled.stoppedBy !== null && rolled.asked === null && !signal.aborted
-  const fault = isUnexplained ? await findNodeFault({ source, checks, tool, signal }) : undefined
+  const fault = isUnexplained ? await findNodeFault({ source, history, checks, tool, signal }) : undefined
   const report = {
     ...plan,
     nodes: rolled.left,

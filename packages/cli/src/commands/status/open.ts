@@ -15,7 +15,7 @@ import { openOrExplain } from '../../connect/open-or-explain.ts'
 import type { Progress } from '../../output/progress.ts'
 import { openSource } from '../../connect/source.ts'
 import type { OpenSource } from '../../connect/disposable-source.ts'
-import { withHistoryForAdvice } from '../../history/ban-history.ts'
+import { openHistoryOfRun } from '../../history/ban-history.ts'
 import { judgingOf } from '../../check/judging.ts'
 import type { StatusChecks } from './checks.ts'
 
@@ -85,7 +85,8 @@ const readStatus = (
   const { tool, withStore, signal } = context
   return runStatus({
     ...judgingOf(settings, prepared, waivers, tool),
-    source: withHistoryForAdvice(source, settings, prepared),
+    source,
+    history: openHistoryOfRun(source, settings, prepared),
     // Partitions with a single replica can start on another node if its log is complete.
     also: [facts.trimPoint, ...(withStore ? [facts.metrics, facts.memberReads] : [])],
     withStore,

@@ -17,6 +17,8 @@ export interface RunFindings {
   readonly snapshot: Snapshot
   readonly lifecycle: Lifecycle
   readonly checks: readonly JudgedCheck[]
+  /** The read that was checked. */
+  readonly read: TimedRead
   /** The snapshot as it was read, and its re-checks. Checking them again gives the same results. */
   readonly first: Snapshot
   readonly rereads: readonly Snapshot[]
@@ -87,7 +89,7 @@ const observed = (situation: RunSituation, checks: readonly JudgedCheck[]): RunF
   const first = checks.some(({ onlyInOutage }) => onlyInOutage)
     ? withFurtherFacts(read.snapshot, situation)
     : read.snapshot
-  return { snapshot, lifecycle, checks, first, rereads: rechecks.map((recheck) => recheck.snapshot) }
+  return { snapshot, lifecycle, checks, read, first, rereads: rechecks.map((recheck) => recheck.snapshot) }
 }
 
 /** Turns outdated passes into unknown outcomes. Findings that count are kept. */

@@ -68,7 +68,7 @@ export const situationAfter = (
   // Earlier reads are not compared, because only the re-checks are recorded, and a recording must give the same result.
   const snapshot = withDerivedFacts(read.snapshot, [], plan.needs)
   const lifecycle = lifecycleOf(snapshot)
-  const judged = judgeSnapshot(checksFor(plan.checks, snapshot), snapshot, lifecycle)
+  const judged = judgeSnapshot(checksFor(plan.checks, snapshot, given.history), snapshot, lifecycle)
   const sightings = sightingsAfter(sameRound?.sightings, judged, snapshot)
   return {
     ...startConfirming(snapshot, judged, (found) => ageMs(found, snapshot, sightings)),
