@@ -22,6 +22,11 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
     ],
   },
   {
+    reason:
+      'The advice is followed on real servers in `registry-content.e2e.test.ts`, which records no snapshot',
+    findings: ['consistency/same-version-same-body bodies-differ', 'services/one-latest-deployment tied'],
+  },
+  {
     reason: 'The finding is only tested with made-up counters, and its advice is where to look',
     findings: [
       'health/members-sound all-requests-slow',
@@ -262,7 +267,6 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
       'consistency/raft-members-agree members-differ',
       'consistency/raft-members-keep-up indexes-impossible',
       'consistency/removed-nodes-unused in-metadata-store',
-      'consistency/same-version-same-body bodies-differ',
       'consistency/versions-never-fall key-gone',
       'health/metadata-path identity-differs',
       'health/one-metadata-leader two-leaders',

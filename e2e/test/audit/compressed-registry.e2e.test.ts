@@ -2,6 +2,7 @@
 import { mkdtempDisposable, readFile, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { zstdCompressSync, zstdDecompressSync } from 'node:zlib'
 import { developerAt, type LocalCluster, serveServices, startCluster } from '@restate-preflight/local-cluster'
 import { service } from '@restatedev/restate-sdk'
 import { execa } from 'execa'
@@ -95,6 +96,19 @@ it('gives a truncated value an F, and does not dump it', async ({ onTestFinished
   expect(await expectExit(1, 'check')).toMatch(/frame is cut off.*grade F/)
   await expectExit(1, `metadata get ${key} -o restatectl --no-redact`)
   await expectExit(5, 'can-i restart n1')
+})
+
+it('finds other deployments under the version that the nodes have', async ({ onTestFinished }) => {
+  const older = await readStored()
+  await release('Lost', 'n1')
+  const good = await readStored()
+  onTestFinished(() => cluster.putMetadata(key, good))
+  // The version is the first field, and takes one byte.
+  const content = zstdDecompressSync(older.bytes.subarray(1)).fill(good.version, 1, 2)
+  await cluster.putMetadata(key, { ...good, bytes: Buffer.concat([Buffer.of(8), zstdCompressSync(content)]) })
+
+  expect(await expectExit(5, 'can-i restart n1')).toContain('different contents under the same version')
+  expect(await expectExit(1, `metadata diff n1 --key ${key}`)).toContain('deployments')
 })
 
 it('saves a lost registry as a file from which Restate can start', async () => {

@@ -69,6 +69,7 @@ it('can-i includes checks that read expensive facts, and reads only the caches o
     facts.cachedNodesConfiguration,
     facts.cachedPartitionTable,
     facts.cachedLogs,
+    facts.cachedRegistry,
   ])
 })
 

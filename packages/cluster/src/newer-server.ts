@@ -41,7 +41,7 @@ const unknownIfUndecodable = (fact: Fact<MetadataDigest | null>, key: string): F
     ? fact
     : {
         status: 'unavailable',
-        error: undecodable(key, fact.value.failure),
+        error: undecodable(key, { failure: fact.value.failure }),
         askedAt: fact.readAt,
         gaveUpAt: fact.readAt,
       }

@@ -26,6 +26,7 @@ it.each([
   ['cachedNodesConfiguration', ofNodes],
   ['cachedPartitionTable', ofNodes],
   ['cachedLogs', ofNodes],
+  ['cachedRegistry', ofNodes],
   ['clock', ofNodes],
   [
     'stored',

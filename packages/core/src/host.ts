@@ -23,7 +23,7 @@ export {
 export { noteOnAlikeSteps, noteOnPreviousCode } from './calls/other-code.ts'
 export { selectionArguments } from './calls/selection-arguments.ts'
 export { addressArgument, addressQuery, stepsToFindAddress } from './advice/whole-address.ts'
-export { registerAgain, whenToStayAt } from './advice/replace-code.ts'
+export { whenToStayAt } from './advice/replace-code.ts'
 export { askToRollBack, callsOfRollback, noteOnWaits, type SeenCalls } from './advice/rollback-steps.ts'
 export { shellWord } from './steps/shell-word.ts'
 export { callErrorModes } from './calls/error-codes.ts'

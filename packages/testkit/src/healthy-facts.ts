@@ -55,6 +55,7 @@ export const healthyFacts = ({
     cachedNodesConfiguration: byNode(() => metadataDigest('nodes_config')),
     cachedPartitionTable: byNode(() => metadataDigest('partition_table')),
     cachedLogs: byNode(() => metadataDigest('bifrost_config')),
+    cachedRegistry: byNode(() => ({ ...metadataDigest('schema_registry'), version: 0, bodyVersion: 0 })),
     fingerprint: ofNodes(testFingerprint),
     metadataServer: ofNodes(metadataServerView(ids)),
     clusterState: ofNodes(clusterStateView(ids, partitions)),

@@ -4,7 +4,7 @@ import * as clusterCtrl from './gen/restate/cluster_ctrl_svc.ts'
 import * as metadataProxy from './gen/restate/metadata_proxy_svc.ts'
 import * as metadataServer from './gen/restate/metadata_server_svc.ts'
 import * as nodeCtl from './gen/restate/node_ctl_svc.ts'
-import type { FitsInMemory } from './metadata/flexbuffers.ts'
+import type { FitsInMemory } from './metadata/flex-budget.ts'
 import { queryNameOf, queries, type QueryName } from './query/queries.ts'
 
 /** The cost of a call: an answer from the memory of the node, or a quorum of the metadata store. No call changes anything. */

@@ -104,11 +104,21 @@ export const agreedVersion = (
   return first > 0 && versions.every((version) => version === first) ? first : null
 }
 
-/** Copies a key from the memory of the nodes to the store. Nodes cannot write it until the store has their version. 0 is a missing key. */
-export const writeBack = (key: CachedKey, cached: number, stored: number): ActionText => {
+/** Copies a key from the memory of the nodes to the store. Nodes cannot write it until the store has their version. 0 is a missing key. Name a `node` if their copies differ. */
+export const writeBack = (key: CachedKey, cached: number, stored: number, node?: string): ActionText => {
   const secrets = key === 'schema_registry' ? ['--no-redact'] : []
   // If this fails, it prints nothing, and restatectl refuses an empty document.
-  const input = preflight('metadata', 'get', key, '--at', 'cached', '-o', 'restatectl', ...secrets)
+  const input = preflight(
+    'metadata',
+    'get',
+    key,
+    '--at',
+    'cached',
+    ...(node === undefined ? [] : ['--node', node]),
+    '-o',
+    'restatectl',
+    ...secrets,
+  )
   const put = ['metadata', 'put', '--key', key, '--version', String(stored), '-']
   const command =
     stored + 1 < cached
@@ -132,14 +142,19 @@ export const saveRegistry = (
     .toSorted((a, b) => b.version - a.version)
   if (newest === undefined) return []
   const { node, version } = newest
-  const output = ['-o', `raw=schema_registry-${version}.bin`, '--no-redact']
   return [
-    {
-      text: 'Save schema_registry from the memory of a node. The file contains the credentials of your deployments:',
-      command: preflight('metadata', 'get', 'schema_registry', '--at', 'cached', '--node', node, ...output),
-    },
+    saveCachedRegistry(node, version),
     `restatectl cannot write a compressed registry. Ask the Restate team for help to store this file as version ${version}. Until then, do not register or change any service.`,
   ]
+}
+
+/** Saves the bytes of the registry that a node has in this version. */
+export const saveCachedRegistry = (node: string, version: number): ActionText => {
+  const output = ['-o', `raw=schema_registry-${version}.bin`, '--no-redact']
+  return {
+    text: 'Save schema_registry from the memory of a node. The file contains the credentials of your deployments:',
+    command: preflight('metadata', 'get', 'schema_registry', '--at', 'cached', '--node', node, ...output),
+  }
 }
 
 const write = (text: string, key: string, command: Command): ActionText => ({

@@ -5,6 +5,7 @@ import { deploymentsAnswer } from './checks/deployments-answer/deployments-answe
 import { deploymentsRegistered } from './checks/deployments-registered/deployments-registered.ts'
 import { handlersExist } from './checks/handlers-exist/handlers-exist.ts'
 import { noDeadlocks } from './checks/no-deadlocks/no-deadlocks.ts'
+import { oneLatestDeployment } from './checks/one-latest-deployment/one-latest-deployment.ts'
 import { oneRegistry } from './checks/one-registry/one-registry.ts'
 import { operatorReady } from './checks/operator-ready/operator-ready.ts'
 import { protocolSupported } from './checks/protocol-supported/protocol-supported.ts'
@@ -17,6 +18,7 @@ export default definePlugin(
   'services',
   [
     oneRegistry,
+    oneLatestDeployment,
     deploymentsAnswer,
     deploymentsRegistered,
     operatorReady,

@@ -1,7 +1,7 @@
 import { compareText } from '@restate-preflight/core'
 import { instantOf, isRecord, maskAddress, maskFlag, maskServices } from '@restate-preflight/core/host'
 import type { Deployment, Handler, Service, Subscription } from '@restate-preflight/core/model'
-import { base62Digits } from '../probes/invocation-id.ts'
+import { base62Digits } from '@restate-preflight/wire'
 import { codeOptionsOf, onlySet, type RawOptions } from './code-options.ts'
 
 /** The used fields of a deployment in `GET /deployments`. */

@@ -137,7 +137,7 @@ const epochFact = (
   const node = keyOf(via, membership)
   if (reply.value === null) return factOfReply({ ...reply, value: null }, node)
   const { body } = reply.value
-  if (!body.ok) return unavailable(undecodable(key, body.failure), reply.askedAt, reply.readAt)
+  if (!body.ok) return unavailable(undecodable(key, body), reply.askedAt, reply.readAt)
   return factOfReply({ ...reply, value: body.value }, node)
 }
 
@@ -172,7 +172,7 @@ const noValue = (
 ): Fact<never> => {
   if (read?.reply.ok === true) {
     const { askedAt, readAt, value } = read.reply
-    const failure = value?.body.ok === false ? value.body.failure : null
+    const failure = value?.body.ok === false ? value.body : null
     const error =
       failure === null
         ? errorRecord('RP4004', { target: key, message: `${key} does not exist in the metadata store yet` })

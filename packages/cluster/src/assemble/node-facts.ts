@@ -78,6 +78,7 @@ const nodeFacts: readonly NodeFact[] = [
     read: ({ cachedPartitionTable }, key) => cached(cachedPartitionTable, key),
   },
   { fact: facts.cachedLogs, role: null, read: ({ cachedLogs }, key) => cached(cachedLogs, key) },
+  { fact: facts.cachedRegistry, role: null, read: ({ cachedRegistry }, key) => cached(cachedRegistry, key) },
   {
     fact: facts.fingerprint,
     role: null,
@@ -124,7 +125,7 @@ const fingerprint = (
   const body = reply.value?.body
   if (body?.ok === false)
     return unavailable(
-      undecodable(`the nodes_config that ${nodeName({ id: key, name })} uses`, body.failure),
+      undecodable(`the nodes_config that ${nodeName({ id: key, name })} uses`, body),
       reply.askedAt,
       reply.readAt,
     )

@@ -17,6 +17,7 @@ import { decoders } from './decoding.ts'
 import { createEpochReader } from './epochs.ts'
 import { contactGiven, contactPeer, contactRegistered, isDiscovered } from './rounds.ts'
 import { createChanges, createTaskGroup } from './signals.ts'
+import { readCachedRegistries } from './cached-registries.ts'
 import { readClocks } from './clocks.ts'
 import { readIngressCounts } from './ingress-counts.ts'
 import { readLostRegistryCodecs } from './lost-registry.ts'
@@ -118,6 +119,7 @@ export const collect = async (context: CollectContext): Promise<AllCollected> =>
     nodesConfiguration: store.nodesConfiguration,
   })
   const movedOut = hasMetadataMovedOut(collection, membership)
+  const memberContacts = membership.members.flatMap(({ contact }) => contact ?? [])
   const [versionsAfter, throughAdmin, outOfReach, ingressCounts, storeHealth] = await Promise.all([
     plan.versionsAfter
       ? readVersionsAfter(collection, membership.own, {
@@ -132,16 +134,13 @@ export const collect = async (context: CollectContext): Promise<AllCollected> =>
     readIngressCounts(collection, membership),
     movedOut.then((hasMovedOut) => readStoreHealth(collection, membership, hasMovedOut)),
     movedOut.then((hasMovedOut) => completeMetrics(collection, membership, hasMovedOut)),
-    plan.wants(facts.clock) &&
-      readClocks(
-        collection,
-        membership.members.flatMap(({ contact }) => contact ?? []),
-      ),
+    plan.wants(facts.clock) && readClocks(collection, memberContacts),
   ])
   const lostRegistryCodecs =
     versionsAfter !== undefined && plan.wants(facts.lostRegistryCodecs)
       ? await readLostRegistryCodecs(collection, membership.own, versionsAfter.reply)
       : []
+  if (plan.wants(facts.cachedRegistry)) await readCachedRegistries(collection, memberContacts)
   signal.removeEventListener('abort', changes.notify)
 
   return {

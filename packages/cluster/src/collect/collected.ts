@@ -32,7 +32,7 @@ export interface Collected {
   readonly nodesConfiguration: StoreRead<MetadataValue<NodesConfiguration> | null> | undefined
   readonly partitionTable: StoreRead<MetadataValue<PartitionTable> | null> | undefined
   readonly logs: StoreRead<MetadataValue<Logs> | null> | undefined
-  /** Only the version of `schema_registry`, because it contains credentials. */
+  /** Only the version and a digest of `schema_registry`, because it contains credentials. */
   readonly later: ReadonlyMap<LaterKey, StoreRead<MetadataValue<Versioned> | null>>
   readonly epochs: ReadonlyMap<number, StoreRead<MetadataValue<EpochMetadata> | null>>
   readonly versionsAfter: StoreRead<StoredVersions> | undefined

@@ -48,6 +48,7 @@ export interface RepliesByName {
   cachedNodes: Reply<MetadataValue<NodesConfiguration>>
   cachedPartitionTable: Reply<MetadataValue<PartitionTable>>
   cachedLogs: Reply<MetadataValue<Logs>>
+  cachedRegistry: Reply<MetadataValue<{ readonly version: number }>>
   metadataServer: Reply<MetadataServerView>
   clusterState: Reply<ClusterStateView>
   /** nodes_config from the store; null if the key does not exist. */

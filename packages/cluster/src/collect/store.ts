@@ -77,7 +77,7 @@ export const readEpoch = (
 ): Promise<StoreRead<MetadataValue<EpochMetadata> | null>> =>
   readOnceProven(collection, epochKey(partitionId), decoders.epochMetadata, { place: partitionId, isOver })
 
-/** Reads an optional key. For `schema_registry`, which contains credentials, only the version is read. */
+/** Reads an optional key. For `schema_registry`, which contains credentials, only the version and a digest are kept. */
 export const readLater = (
   collection: Collection,
   key: LaterKey,

@@ -19,7 +19,7 @@ const readFrameOnly = (bytes: Uint8Array) => decodeMetadataValue('schema_registr
 const pack = (content: Uint8Array, params: Record<number, boolean> = {}): Buffer =>
   Buffer.concat([Buffer.of(8), zstdCompressSync(content, { params })])
 
-/** Version 2 and a repeated field. The long ones have several blocks, and the frames have each form of header. */
+/** Version 2 and a repeated unknown field. The long ones have several blocks, and the frames have each form of header. */
 const registries = fc.oneof(
   fc.constant(recorded),
   fc
@@ -31,14 +31,14 @@ const registries = fc.oneof(
     )
     .map(([data, count, hasChecksum, hasSize]) => {
       const fields = Array<Buffer>(count).fill(Buffer.of(1, data.length, ...data))
-      return pack(Buffer.concat([Buffer.of(4, 2, 5, 0), ...fields]), {
+      return pack(Buffer.concat([Buffer.of(4, 2, 25, 0), ...fields]), {
         [constants.ZSTD_c_checksumFlag]: hasChecksum,
         [constants.ZSTD_c_contentSizeFlag]: hasSize,
       })
     }),
 )
 
-it('reads the version of a real registry, and nothing else', () => {
+it('reads the outline of a real registry, and nothing else', () => {
   expect(read(recorded, 7)).toMatchObject({
     version: 7,
     bodyVersion: 2,
@@ -49,7 +49,55 @@ it('reads the version of a real registry, and nothing else', () => {
   })
   expect(decodeMetadataValue('schema_registry', recorded, { unpack }).body).toEqual({
     ok: true,
-    json: { version: 2 },
+    json: {
+      version: 2,
+      deployments_v2: [
+        ['44835', 'A'],
+        ['41231', 'B'],
+      ].map(([port, name]) => ({
+        id: expect.stringMatching(/^dp_1\w{22}$/) as string,
+        ty: { Http: { address: `http://127.0.0.1:${port}/` } },
+        services: [{ name, revision: 1, handlers: [{ name: 'a' }] }],
+      })),
+      subscriptions: [],
+    },
+  })
+})
+
+it('reads the same IDs, addresses and revisions that Restate 1.8.1 had in flexbuffers before it compressed them', () => {
+  const compressed = Buffer.from(
+    'CCi1L/0AWCUOAPQYBAYF7QMWARQAn7SklJSBvtAABICt96DZzNDp9ocBBQk3BTVhcm46YXdzOmxhbWJkYTpldS1jZW50cmFsLTE6' +
+      'MTIzNDU2Nzg5MDEyOmZ1bmN0aW9uOmY6MQkEAAoEEAUdcmVzdGF0ZS1zZGstdHlwZXNjcmlwdC8xLjE4LjQEqaTE364zCYcAAUGD' +
+      'AAUBQQV6AXk6BQF5CRsFAAEXBRUJEwELYXBwbGljYXRpb24FBGpzb24FGAUWBRQFEgkQL2pzb24BeDoFAXgQAQQBFgEUANjc95XP' +
+      'uavnmvjwosu0BR0FF2h0dHA6Ly8xMjcuMC4wLjE6MjM2MjEvBAEEAw3dzhACBAEBQkQFAUIFPQF6OgUBegV9kaS9l7nxjd2zvO+k' +
+      'pWUFBgUBawUBdAUKBQgFBgUBQgUBegU3CWNsaWVudC5pZAcIZ3JvdXAuaWQbc3ViXzExS1ZzaVBkMk54Rlh6bTBNV1FCUDlMBS0B' +
+      'ayoFAWsFHhFib290c3RyYXAuc2VydmVycwsxBP6kxN+uMwQBEgAC7NoxUUT2PAmi6EVgCASYpfYMGa1kYRoZwBwMDBLWQz2ThYFG' +
+      'dkgEwvEen7G86+kE',
+    'base64',
+  )
+  const service = (name: string, revision: number, ...handlers: readonly string[]) => ({
+    name,
+    revision,
+    handlers: handlers.map((handler) => ({ name: handler })),
+  })
+  expect(decodeMetadataValue('schema_registry', compressed, { unpack, secrets: 'keep' }).body).toEqual({
+    ok: true,
+    json: {
+      version: 6,
+      deployments_v2: [
+        {
+          id: 'dp_100aCCg15OM2MBQLBp17Mw9',
+          ty: { Lambda: { arn: 'arn:aws:lambda:eu-central-1:123456789012:function:f:1' } },
+          services: [service('A', 1, 'y', 'x')],
+        },
+        {
+          id: 'dp_12phFp8oMW35sJPK9vLY5mF',
+          ty: { Http: { address: 'http://127.0.0.1:23621/' } },
+          services: [service('A', 2, 'x', 'y'), service('B', 1, 'z')],
+        },
+      ],
+      subscriptions: [['sub_11KVsiPd2NxFXzm0MWQBP9L', {}]],
+    },
   })
 })
 

@@ -22,10 +22,10 @@ export const contentOf = (
   version: number | undefined,
   secrets: Secrets = 'hide',
 ): MetadataContent => {
-  if (key === 'schema_registry' && bytes[0] === codecs.zstdBilrost) return summarizeCompressed(bytes, version)
+  if (key === 'schema_registry' && bytes[0] === codecs.zstdBilrost) return summarizeRegistry(bytes, version)
   const { codec, body } = decode(key, bytes, secrets)
   const bodyVersion = body.ok ? bodyVersionOf(body.value) : null
-  return {
+  const content: MetadataContent = {
     version: version ?? bodyVersion,
     bodyVersion,
     bytes: bytes.length,
@@ -37,19 +37,23 @@ export const contentOf = (
     failure: body.ok ? null : body.failure,
     object: body.ok ? body.value : null,
   }
+  if (!body.ok && body.notUnpacked !== undefined)
+    return { ...content, bodyVersion: content.version, failure: null, notUnpacked: body.notUnpacked }
+  return key === 'schema_registry'
+    ? { ...content, digest: summarizeRegistry(bytes, version).digest }
+    : content
 }
 
 /** Whether the credentials in a plain value are hidden. */
 export type Secrets = 'hide' | 'keep'
 
-/** Only the version of a compressed registry is decoded, so it has no object to show or compare. */
-const summarizeCompressed = (bytes: Uint8Array, version: number | undefined): MetadataContent => {
+/** Without an object, but with the digest that the checks compare. Nothing more is decoded of a compressed registry. */
+const summarizeRegistry = (bytes: Uint8Array, version: number | undefined): MetadataContent => {
   const value = toCachedValue(bytes, decoders.schemaVersion)
   return {
     ...digestOf({ ...value, version: version ?? value.version }),
-    codecName: codecName(codecs.zstdBilrost),
+    codecName: value.codec === null ? null : codecName(value.codec),
     modifiedAt: null,
-    digest: null,
     object: null,
   }
 }

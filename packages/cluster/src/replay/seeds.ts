@@ -1,5 +1,5 @@
 import type { Journal } from '@restate-preflight/core/host'
-import { base62Digits } from '../probes/invocation-id.ts'
+import { base62Digits } from '@restate-preflight/wire'
 
 /** What the seed of a call depends on. */
 export interface SeedInput {

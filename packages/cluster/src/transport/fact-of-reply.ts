@@ -1,5 +1,5 @@
 import { errorRecord, type ErrorRecord, type Fact, type MetadataDigest } from '@restate-preflight/core'
-import type { DecodeFailure, Instant, MetadataValue } from '@restate-preflight/core/model'
+import type { Instant, MetadataValue, Undecoded } from '@restate-preflight/core/model'
 import type { Reply } from './reply.ts'
 
 /** A reply as a fact; `node` is the key of the node that answered. */
@@ -25,7 +25,7 @@ export const digestOf = <T extends { readonly version: number }>({
   bodyVersion: body.ok ? body.value.version : null,
   bytes,
   codec,
-  digest: body.ok ? body.digest : null,
+  digest: body.ok && body.digest !== '' ? body.digest : null,
   failure: body.ok ? null : body.failure,
   unknownFields: body.ok ? body.unknownFields : [],
   ...(body.ok && body.refusal && { refusal: body.refusal }),
@@ -33,8 +33,12 @@ export const digestOf = <T extends { readonly version: number }>({
   ...(!body.ok && body.notUnpacked && { bodyVersion: version, failure: null, notUnpacked: body.notUnpacked }),
 })
 
-export const undecodable = (what: string, { path, offset, reason }: DecodeFailure): ErrorRecord =>
-  errorRecord('RP5001', {
+/** The error for a value that is damaged, or too large for this process. */
+export const undecodable = (what: string, { failure, notUnpacked }: Omit<Undecoded, 'ok'>): ErrorRecord => {
+  if (notUnpacked === 'too-large') return errorRecord('RP5010', { target: what })
+  const { path, offset, reason } = failure
+  return errorRecord('RP5001', {
     target: what,
     message: `${what} cannot be decoded: ${reason} (at ${path}, byte ${offset})`,
   })
+}

@@ -77,9 +77,12 @@ export const errorCatalogue = define({
     fix: ['Check that the address belongs to a Restate node, and that its version is supported.'],
   },
   RP5010: {
-    title: 'metadata value too large to unpack',
-    meaning: 'A compressed value exceeds the limit for its unpacked size. It may be intact.',
-    fix: ['Give restate-preflight more memory, or remove deployments that are no longer used.'],
+    title: 'not enough memory for a metadata value',
+    meaning: 'The value needs more memory than restate-preflight may use. It may be intact.',
+    fix: [
+      'Give the container more memory, or raise the limit with NODE_OPTIONS=--max-old-space-size=MEGABYTES.',
+      'For schema_registry, you can also remove deployments that are no longer used.',
+    ],
   },
   RP6001: {
     title: 'run timed out',

@@ -9,7 +9,6 @@ import {
   type CallProbes,
   type ClusterStateView,
   type CrashingReplica,
-  type DecodeFailure,
   type EpochMetadata,
   formatNodeId,
   type GenerationalNodeId,
@@ -24,7 +23,6 @@ import {
   type NodeMetrics,
   type NodesConfiguration,
   type NodeSettings,
-  type NotUnpacked,
   type PartitionTable,
   type Pods,
   type StoreHealth,
@@ -33,6 +31,7 @@ import {
 } from '../model/index.ts'
 import { earlierRunFacts } from './earlier-run-facts.ts'
 import { lastRoundFacts } from './last-round-facts.ts'
+import { briefDigest, type MetadataDigest } from './metadata-digest.ts'
 import { restarts } from './restarts-fact.ts'
 import { serviceFacts } from './service-facts.ts'
 import {
@@ -69,29 +68,6 @@ export interface CertificateValidity {
   readonly validTo: Instant
 }
 
-/** A metadata value from one source without its body, for comparison. */
-export interface MetadataDigest {
-  /**
-   * In the store, the version of the envelope. In a cache, the version in the body, or null if it cannot be decoded. An empty cache
-   * has version 0.
-   */
-  readonly version: number | null
-  /** The version in the body; null if it cannot be decoded. */
-  readonly bodyVersion: number | null
-  readonly bytes: number
-  readonly codec: number | null
-  /** SHA-256 of the canonical body; null if it cannot be decoded. */
-  readonly digest: string | null
-  readonly failure: DecodeFailure | null
-  readonly unknownFields: readonly string[]
-  /** Why a compressed value was not unpacked. `bodyVersion` then repeats `version`. */
-  readonly notUnpacked?: NotUnpacked
-  /** Why the known versions of Restate cannot decode a value that restate-preflight can. */
-  readonly refusal?: DecodeFailure
-  /** The IDs of the nodes or logs in their stored order, which a JSON patch refers to. */
-  readonly order?: readonly number[]
-}
-
 /** A linearizable read of `nodes_config` through one node. */
 export interface LinearizableRead {
   /** Null if the key does not exist: the store is provisioned, but empty. */
@@ -111,12 +87,7 @@ export interface BrokenLogLinks {
 }
 
 export type { StoredVersions } from './last-round-facts.ts'
-
-const briefDigest = (value: MetadataDigest) => ({
-  version: value.version,
-  bytes: value.bytes,
-  ...(value.failure === null ? {} : { failure: `${value.failure.path}: ${value.failure.reason}` }),
-})
+export type { MetadataDigest } from './metadata-digest.ts'
 
 const readFacts = {
   addressContact: builtInFact<AddressContact, 'address'>({
@@ -171,6 +142,15 @@ const readFacts = {
     per: 'node',
     summary: "bifrost_config in the node's cache (GetMetadata)",
     reads: [read('node', 1, logsBytes, getMetadata)],
+    costly: true,
+    brief: briefDigest,
+  }),
+  cachedRegistry: builtInFact<MetadataDigest, 'node'>({
+    id: 'node.cached-registry',
+    per: 'node',
+    summary: "schema_registry in the node's cache (GetMetadata)",
+    // The size is that for a few services.
+    reads: [read('node', 1, sized(3_000), getMetadata)],
     costly: true,
     brief: briefDigest,
   }),

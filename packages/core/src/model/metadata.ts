@@ -30,7 +30,7 @@ const codecNames: ReadonlyMap<number, CodecName> = new Map(
 /** The name of a codec byte; null if it is unknown. */
 export const codecName = (codec: number): CodecName | null => codecNames.get(codec) ?? null
 
-/** Why a compressed value that may be intact was not unpacked: it exceeds the limit, or a saved snapshot was taken without Zstandard. */
+/** Why a value that may be intact was not decoded: it exceeds the memory or another limit of this process, or a saved snapshot was taken without Zstandard. */
 export type NotUnpacked = 'unsupported' | 'too-large'
 
 /** Why bytes could not be decoded. */
@@ -49,7 +49,7 @@ export type Decoded<T> =
       readonly value: T
       /** Paths of unknown fields, with array indexes as `[]`. */
       readonly unknownFields: readonly string[]
-      /** SHA-256 (hex) of the canonical form. It does not depend on the order of maps, or on unknown fields. */
+      /** SHA-256 (hex) of the canonical form. It does not depend on the order of maps, or on unknown fields. Empty if the value cannot be compared. */
       readonly digest: string
       /** Why the known versions of Restate cannot decode the value. */
       readonly refusal?: DecodeFailure

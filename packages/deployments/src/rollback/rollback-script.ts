@@ -1,12 +1,11 @@
 /** A rollback as a POSIX shell script. Texts from the cluster appear only as quoted words, and never in comments. */
 import { preflight } from '@restate-preflight/core'
-import { restate, type Rollback, stepsToGoBack } from '@restate-preflight/core/helpers'
+import { registerAgain, restate, type Rollback, stepsToGoBack } from '@restate-preflight/core/helpers'
 import {
   addressQuery,
   askToRollBack,
   isMasked,
   noteOnPreviousCode,
-  registerAgain,
   shellWord,
   sqlText,
   stepsToFindAddress,

@@ -23,7 +23,7 @@ export const metadataDiffPretty = (original: MetadataDiffReport, options: Report
       ...own.flatMap((change) => hanging(`  ${glyphOf(change)} `, wrap(change.text, width - 4))),
     ]),
     ...compressed.map((one) => [
-      ...wrap(`${one.key} is compressed, so its content was not compared.`, width),
+      ...wrap(`${one.key} is compressed, so its content was not compared in full.`, width),
       ...hanging('  from ', wrapParts(summaryParts(one.before), width - 7)),
       ...hanging('  to   ', wrapParts(summaryParts(one.after), width - 7)),
     ]),

@@ -41,7 +41,8 @@ export const metadataListPretty = (original: MetadataListReport, options: Report
 const stateOf = ({ summary, error }: MetadataListRow): string => {
   if (error !== null) return `unread (${error.code})`
   if (summary === null) return 'absent'
-  if (summary.notUnpacked !== undefined) return 'not unpacked'
+  if (summary.notUnpacked !== undefined)
+    return summary.notUnpacked === 'too-large' ? 'too large' : 'not unpacked'
   return summary.failure === null ? 'valid' : 'cannot be decoded'
 }
 

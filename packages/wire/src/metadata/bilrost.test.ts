@@ -101,6 +101,7 @@ describe('decodeBilrost', () => {
       offset: 2_000_000,
       path: [],
       reason: 'more than 1000000 fields',
+      isTooLarge: true,
     })
   })
 

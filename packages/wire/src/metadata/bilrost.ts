@@ -1,11 +1,9 @@
 import { getTextEncoding } from '@bufbuild/protobuf/wire'
-import { Malformed } from './flex-bytes.ts'
-import type { FlexMap, FlexPath, FlexValue } from './flex-value.ts'
-import type { FitsInMemory } from './flexbuffers.ts'
+import type { FitsInMemory } from './flex-budget.ts'
+import { type DecodingStop, describeStop, Malformed, TooLarge } from './flex-bytes.ts'
+import type { FlexMap, FlexValue } from './flex-value.ts'
 
-export type BilrostResult =
-  | { readonly ok: true; readonly value: FlexMap }
-  | { readonly ok: false; readonly offset: number; readonly path: FlexPath; readonly reason: string }
+export type BilrostResult = { readonly ok: true; readonly value: FlexMap } | DecodingStop
 
 /** The fields of a message by tag. The encoding itself contains no names or types. */
 export type BilrostMessage = ReadonlyMap<number, { readonly name: string; readonly type: BilrostType }>
@@ -14,9 +12,13 @@ export type BilrostType =
   | 'unsigned'
   | 'boolean'
   | 'text'
+  /** A text or a message that is not read, and becomes null. */
+  | 'skipped'
   | { readonly message: BilrostMessage }
   /** Packed: alternating keys and values without tags. */
   | { readonly mapOf: BilrostType }
+  /** A map whose keys are not texts, as a list of pairs. */
+  | { readonly pairsOf: readonly [key: BilrostType, value: BilrostType] }
 
 /**
  * Decodes a bilrost message (https://docs.rs/bilrost, section on the encoding), limited to the features that metadata uses. Never
@@ -31,8 +33,7 @@ export const decodeBilrost = (
   try {
     return { ok: true, value: reader.message(message, bytes.length) }
   } catch (error) {
-    if (!(error instanceof Malformed)) throw error
-    return { ok: false, offset: error.offset, path: [...reader.path], reason: error.message }
+    return describeStop(error, reader.path)
   }
 }
 
@@ -41,7 +42,7 @@ const wireTypes = { varint: 0, delimited: 1, fixed32: 2, fixed64: 3 } as const
 
 const maxTag = 0xffff_ffff
 
-/** Servers accept at most 10,000 rules with six fields. */
+/** Servers accept at most 10,000 rules with six fields. A registry has about one for each handler. */
 const maxValues = 1_000_000
 
 /** The memory for a field that is a message. */
@@ -92,9 +93,9 @@ class Reader {
 
   private spend(at: number): void {
     this.valuesLeft -= 1
-    if (this.valuesLeft < 0) throw new Malformed(at, `more than ${maxValues} fields`)
+    if (this.valuesLeft < 0) throw new TooLarge(at, `more than ${maxValues} fields`)
     if (!this.fits((maxValues - this.valuesLeft) * fieldBytes))
-      throw new Malformed(at, 'too large for the memory of this process')
+      throw new TooLarge(at, 'too large for the memory of this process')
   }
 
   private field(type: BilrostType, wireType: number, start: number, end: number): FlexValue {
@@ -115,6 +116,11 @@ class Reader {
     }
     const stop = this.delimited(end)
     if (type === 'text') return this.text(stop)
+    if (type === 'skipped') {
+      this.at = stop
+      return null
+    }
+    if ('pairsOf' in type) return this.pairs(...type.pairsOf, stop)
     return 'message' in type ? this.message(type.message, stop) : this.map(type.mapOf, stop)
   }
 
@@ -130,6 +136,17 @@ class Reader {
       this.path.pop()
     }
     return values
+  }
+
+  private pairs(key: BilrostType, value: BilrostType, end: number): readonly FlexValue[] {
+    const pairs: FlexValue[] = []
+    while (this.at < end) {
+      this.spend(this.at)
+      this.path.push(pairs.length)
+      pairs.push([this.value(key, end), this.value(value, end)])
+      this.path.pop()
+    }
+    return pairs
   }
 
   private unknown(wireType: number, end: number): FlexValue {

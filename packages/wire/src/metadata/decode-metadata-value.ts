@@ -27,7 +27,7 @@ export interface MetadataJson {
 /**
  * Decodes the value of any metadata key. Never throws. Credentials and blobs in `schema_registry` and in unknown keys are hidden
  * unless `secrets` is `keep`. The result must then not be used in a report. A compressed `schema_registry` needs `unpack`, and only its
- * version is returned.
+ * outline is returned.
  */
 export const decodeMetadataValue = (
   key: string,
@@ -57,6 +57,6 @@ export const decodeMetadataValue = (
 
 const openerOf = (key: string, unpack: Unpack | undefined): Open => {
   if (key === 'rule_book') return openBilrost(ruleBookMessage)
-  if (key === 'schema_registry') return openSchemaRegistry(unpack)
+  if (key === 'schema_registry') return openSchemaRegistry('whole', unpack)
   return mayHoldSecrets(key) ? openAny : openFlexbuffers
 }

@@ -346,4 +346,34 @@ describe('schemaVersion', () => {
     )
     expect(body).toMatchObject({ ok: true, value: { version: 9 }, unknownFields: [] })
   })
+
+  const digestOf = (...deployments: readonly Plain[]) => {
+    const { body } = decoders.schemaVersion(
+      stored({ version: 9, deployments_v2: deployments, subscriptions: [] }),
+    )
+    return body.ok ? body.digest : expect.unreachable()
+  }
+  const cart = { name: 'Cart', revision: 1, handlers: [{ name: 'add' }, { name: 'view' }] }
+  const first = { id: 'dp_1', ty: { Http: { address: 'http://v1/' } }, services: [cart] }
+  const second = { id: 'dp_2', ty: { Lambda: { arn: 'arn:1' } }, services: [{ ...cart, revision: 2 }] }
+
+  it('has the same digest in any order, and with the fields of other versions', () => {
+    const services = [{ ...cart, handlers: cart.handlers.toReversed(), enable_lazy_state: true }]
+    expect(digestOf(second, { ...first, services, limits: { invocations: 1 } })).toBe(digestOf(first, second))
+  })
+
+  it.for([
+    ['ID', { id: 'dp_3' }],
+    ['address', { ty: { Http: { address: 'http://v3/' } } }],
+    ['service', { services: [{ ...cart, name: 'Shop' }] }],
+    ['revision', { services: [{ ...cart, revision: 3 }] }],
+    ['handler', { services: [{ ...cart, handlers: [{ name: 'add' }] }] }],
+  ] as const)('has another digest with another %s', ([, change]) => {
+    expect(digestOf({ ...first, ...change }, second)).not.toBe(digestOf(first, second))
+  })
+
+  it('has no digest in the old format', () => {
+    const { body } = decoders.schemaVersion(stored({ version: 9, deployments: [], services: {} }))
+    expect(body).toMatchObject({ ok: true, digest: '' })
+  })
 })

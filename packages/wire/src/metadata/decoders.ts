@@ -10,7 +10,7 @@ import type {
 import { canonical } from './canonical.ts'
 import { formatFlexPath, record, shape, type Read } from './cursor.ts'
 import { epochMetadata } from './epoch-metadata.ts'
-import type { FlexPath } from './flex-value.ts'
+import { type FlexPath, type FlexValue, isMap } from './flex-value.ts'
 import { logs } from './logs.ts'
 import { nodesConfiguration } from './nodes-configuration.ts'
 import { openBilrost, openFlexbuffers, type Open, type OpenedValue } from './open-value.ts'
@@ -31,7 +31,7 @@ export interface DecodedValue<T> {
 /** Decodes a metadata value. Never throws: invalid bytes return a failure. */
 export type Decode<T> = (bytes: Uint8Array) => DecodedValue<T>
 
-/** Only the version of the schema registry, which is much faster to decode and sufficient for comparisons. */
+/** All that is kept of the schema registry, which contains credentials. */
 export interface SchemaVersion {
   readonly version: number
 }
@@ -46,7 +46,7 @@ export interface Decoders {
   readonly logs: Decode<Logs>
   /** Keys `pp_epoch_…`. */
   readonly epochMetadata: Decode<EpochMetadata>
-  /** Key `schema_registry`, the version only. */
+  /** Key `schema_registry`: its version, and the digest of its outline. The digest is empty for the format before Restate 1.5, which nodes convert. */
   readonly schemaVersion: Decode<SchemaVersion>
   /** Key `rule_book`. */
   readonly ruleBook: Decode<RuleBook>
@@ -63,23 +63,32 @@ export const createDecoders = (options: {
   readonly unpack?: Unpack
 }): Decoders => {
   const decoder =
-    <T>(read: Read<T>, open: Open = openFlexbuffers): Decode<T> =>
+    <T>(
+      read: Read<T>,
+      open: Open = openFlexbuffers,
+      isComparable?: (tree: FlexValue) => boolean,
+    ): Decode<T> =>
     (bytes) => ({
       codec: bytes[0] ?? null,
       bytes: bytes.length,
-      body: decode(open(bytes, options.fitsInMemory), read, options.digest),
+      body: decode(open(bytes, options.fitsInMemory), read, options.digest, isComparable),
     })
   return {
     nodesConfiguration: decoder(nodesConfiguration),
     partitionTable: decoder(partitionTable),
     logs: decoder(logs),
     epochMetadata: decoder(epochMetadata),
-    schemaVersion: decoder(schemaVersion, openSchemaRegistry(options.unpack)),
+    schemaVersion: decoder(schemaVersion, openSchemaRegistry('outline', options.unpack), hasCurrentFormat),
     ruleBook: decoder(ruleBook, openBilrost(ruleBookMessage)),
   }
 }
 
-const decode = <T>(opened: OpenedValue, read: Read<T>, digest: (canonical: string) => string): Decoded<T> => {
+const decode = <T>(
+  opened: OpenedValue,
+  read: Read<T>,
+  digest: (canonical: string) => string,
+  isComparable: (tree: FlexValue) => boolean = () => true,
+): Decoded<T> => {
   if (!opened.ok) return opened
   const shaped = shape(opened.tree, read)
   const located = ({
@@ -99,7 +108,7 @@ const decode = <T>(opened: OpenedValue, read: Read<T>, digest: (canonical: strin
     ok: true,
     value: shaped.value,
     unknownFields: shaped.unknownFields,
-    digest: digest(canonical(opened.tree, knownFields)),
+    digest: isComparable(opened.tree) ? digest(canonical(opened.tree, knownFields)) : '',
     ...(refusal && { refusal: located(refusal) }),
     ...(order && { order }),
   }
@@ -112,3 +121,6 @@ const schemaVersion: Read<SchemaVersion> = (value, cursor) => {
   cursor.forgetUnknown()
   return typed
 }
+
+const hasCurrentFormat = (registry: FlexValue): boolean =>
+  isMap(registry) && registry.get('deployments_v2') != null

@@ -1,12 +1,11 @@
-import { codecName, codecs, type DecodeFailure } from '@restate-preflight/core/model'
+import { codecName, codecs, type Undecoded } from '@restate-preflight/core/model'
 
 /** By default, servers reject messages of more than 32 MiB. */
 const maxBytes = 64 << 20
 
 /** The content of a metadata value, and its offset. */
 export type Envelope =
-  | { readonly ok: true; readonly payload: Uint8Array; readonly offset: number }
-  | { readonly ok: false; readonly failure: DecodeFailure }
+  { readonly ok: true; readonly payload: Uint8Array; readonly offset: number } | Undecoded
 
 /** Reads the envelope of a metadata value that must be a flexbuffer. */
 export const openEnvelope = (bytes: Uint8Array): Envelope => openPayload(bytes, codecs.flexbuffers)
@@ -15,7 +14,8 @@ export const openEnvelope = (bytes: Uint8Array): Envelope => openPayload(bytes, 
 export const openPayload = (bytes: Uint8Array, expected: number): Envelope => {
   const codec = bytes[0]
   if (codec === undefined) return failure(0, 'the value is empty')
-  if (bytes.length > maxBytes) return failure(0, `${bytes.length} bytes are more than ${maxBytes}`)
+  if (bytes.length > maxBytes)
+    return { ...failure(0, `${bytes.length} bytes are more than ${maxBytes}`), notUnpacked: 'too-large' }
   if (codec !== expected) {
     const name = codecName(codec)
     return failure(
@@ -36,7 +36,7 @@ export const openPayload = (bytes: Uint8Array, expected: number): Envelope => {
   return { ok: true, payload: bytes.subarray(5), offset: 5 }
 }
 
-const failure = (offset: number, reason: string): Envelope => ({
+const failure = (offset: number, reason: string): Undecoded => ({
   ok: false,
   failure: { offset, path: '$', reason },
 })

@@ -1,3 +1,5 @@
+import type { FlexPath } from './flex-value.ts'
+
 /** Reads numbers, lengths and offsets of a flexbuffer. Throws `Malformed` if one of them points outside the bytes. */
 export class FlexBytes {
   protected readonly bytes: Uint8Array
@@ -92,4 +94,24 @@ export class Malformed extends Error {
     super(reason)
     this.offset = offset
   }
+}
+
+/** Thrown at a limit of this reader. The bytes may be valid. */
+export class TooLarge extends Malformed {}
+
+/** Why and where decoding has stopped. */
+export interface DecodingStop {
+  readonly ok: false
+  readonly offset: number
+  readonly path: FlexPath
+  readonly reason: string
+  /** Set if the reason is a limit of this reader, and not damage. */
+  readonly isTooLarge?: true
+}
+
+/** Converts what a reader has thrown at this path. Throws any other error again. */
+export const describeStop = (error: unknown, path: FlexPath): DecodingStop => {
+  if (!(error instanceof Malformed)) throw error
+  const stop = { ok: false, offset: error.offset, path: [...path], reason: error.message } as const
+  return error instanceof TooLarge ? { ...stop, isTooLarge: true } : stop
 }

@@ -196,14 +196,14 @@ describe('decodeFlexbuffers', () => {
 
 describe('hostile sharing', () => {
   it('refuses vectors that share each other 2^60 times, at once', () => {
-    expectBoundedFailure(nestedPairs(60), 'more values than bytes, or than 10 million')
+    expectBoundedFailure(nestedPairs(60), 'more values than bytes')
   })
 
   it('refuses a vector that contains itself', () => {
     // One item with offset 0, which refers to itself. There is space before it, so that the depth limit ends the decoding.
     expectBoundedFailure(
-      Uint8Array.from([...new Uint8Array(100), 1, 0, 40, 2, 40, 1]),
-      'nested deeper than 64 values',
+      Uint8Array.from([...new Uint8Array(300), 1, 0, 40, 2, 40, 1]),
+      'nested deeper than 256 values',
     )
   })
 
@@ -293,5 +293,28 @@ it('refuses a value that does not fit in memory', () => {
   expect(decodeFlexbuffers(maps(100), fits)).toMatchObject({ ok: true })
   expect(decodeFlexbuffers(maps(1_000), fits)).toMatchObject({
     reason: 'too large for the memory of this process',
+    isTooLarge: true,
+  })
+})
+
+it('needs memory only for the selected fields, and still finds damage in the others', () => {
+  const item = (name: string) =>
+    new Map([
+      ['name', name],
+      ['schema', 'é'.repeat(1_000)],
+    ])
+  const bytes = encodeFlexbuffers(Array.from({ length: 50 }, (_, index) => item(`n${index}`)))
+  const fits = (needed: number) => needed < 100_000
+  expect(decodeFlexbuffers(bytes, fits)).toMatchObject({ isTooLarge: true })
+  expect(decodeFlexbuffers(bytes, fits, { name: {} })).toEqual({
+    ok: true,
+    value: Array.from({ length: 50 }, (_, index) => new Map([['name', `n${index}`]])),
+  })
+  bytes[bytes.indexOf(0xc3)] = 0xff
+  expect(decodeFlexbuffers(bytes, fits, { name: {} })).toEqual({
+    ok: false,
+    offset: expect.any(Number) as number,
+    path: [0, 'schema'],
+    reason: 'text is not UTF-8',
   })
 })

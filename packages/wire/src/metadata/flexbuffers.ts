@@ -1,37 +1,33 @@
 import { getTextEncoding } from '@bufbuild/protobuf/wire'
-import { FlexBytes, Malformed } from './flex-bytes.ts'
+import { type FitsInMemory, FlexBudget } from './flex-budget.ts'
+import { type DecodingStop, describeStop, FlexBytes, Malformed } from './flex-bytes.ts'
 import type { FlexMap, FlexPath, FlexValue } from './flex-value.ts'
 
-export type FlexResult =
-  | { readonly ok: true; readonly value: FlexValue }
-  | { readonly ok: false; readonly offset: number; readonly path: FlexPath; readonly reason: string }
+export type FlexResult = { readonly ok: true; readonly value: FlexValue } | DecodingStop
 
-/** Whether a decoded value may take this many bytes. */
-export type FitsInMemory = (bytes: number) => boolean
+/** The fields of a map to keep, each with the fields to keep of its own value. For a list, it applies to each item. */
+export interface FlexSelection {
+  readonly [field: string]: FlexSelection
+}
 
-/** The nesting depth of real metadata is ten. */
-const maxDepth = 64
-
-/** Maximum number of values in a tree. A table with 65,535 partitions has 0.7 million. */
-const maxValues = 10_000_000
-
-/**
- * Maximum size of all texts and blobs in a tree. Shared keys and strings could otherwise expand without limit. Together with the
- * limit for values, it also keeps the canonical JSON, including escapes, below the maximum string length.
- */
-const maxTextBytes = 48 << 20
+/** Restate accepts JSON schemas of handlers with up to 128 levels, and stores them 10 levels deep. */
+const maxDepth = 256
 
 /**
  * Decodes a FlexBuffers value (https://flatbuffers.dev/flatbuffers_internals/, section FlexBuffers). Never throws. Time and memory
- * are limited by the input size: if shared values expand to more values than there are bytes, the input is rejected.
+ * are limited by the input size: if shared values expand to more values than there are bytes, the input is rejected. Fields outside of
+ * `selection` are validated and then dropped, so only one of them is in memory at a time.
  */
-export const decodeFlexbuffers = (bytes: Uint8Array, fits?: FitsInMemory): FlexResult => {
+export const decodeFlexbuffers = (
+  bytes: Uint8Array,
+  fits?: FitsInMemory,
+  selection?: FlexSelection,
+): FlexResult => {
   const reader = new Reader(bytes, fits)
   try {
-    return { ok: true, value: reader.read(reader.root()) }
+    return { ok: true, value: reader.read(reader.root(), selection) }
   } catch (error) {
-    if (!(error instanceof Malformed)) throw error
-    return { ok: false, offset: error.offset, path: [...reader.path], reason: error.message }
+    return describeStop(error, reader.path)
   }
 }
 
@@ -108,18 +104,11 @@ class Reader extends FlexBytes {
   private readonly keyVectors = new Map<number, KeyVector>()
   /** Restate writes a vector of keys for every map, and most of them are equal to another one. */
   private readonly keyLists = new Map<number, KeyList>()
-  /** Each unshared value takes at least one byte, so valid input cannot reach this limit. */
-  private valuesLeft: number
-  private textLeft: number
-  private readonly fits: FitsInMemory
-  /** An estimate for the tree, and for the typed value and the canonical text that are made from it. */
-  private memory = 0
+  private readonly budget: FlexBudget
 
-  constructor(bytes: Uint8Array, fits: FitsInMemory = () => true) {
+  constructor(bytes: Uint8Array, fits?: FitsInMemory) {
     super(bytes)
-    this.fits = fits
-    this.valuesLeft = Math.min(maxValues, bytes.length)
-    this.textLeft = Math.min(maxTextBytes, 65_536 + bytes.length * 64)
+    this.budget = new FlexBudget(bytes.length, fits)
   }
 
   root(): Slot {
@@ -134,8 +123,8 @@ class Reader extends FlexBytes {
     return { at, width, packed: this.byte(length - 2) }
   }
 
-  read({ at, width, packed }: Slot): FlexValue {
-    return this.value(at, width, packed)
+  read({ at, width, packed }: Slot, selection?: FlexSelection): FlexValue {
+    return this.value(at, width, packed, selection)
   }
 
   /** The slot of an item; undefined if it does not exist. Slow, so use it only for errors. */
@@ -152,7 +141,7 @@ class Reader extends FlexBytes {
     }
   }
 
-  private value(at: number, width: number, packed: number): FlexValue {
+  private value(at: number, width: number, packed: number, selection?: FlexSelection): FlexValue {
     const type = packed >> 2
     switch (type) {
       case types.null:
@@ -181,21 +170,20 @@ class Reader extends FlexBytes {
       case types.blob: {
         const start = this.target(at, width)
         const length = this.count(start, childWidth, 1)
-        this.spendText(start, length)
-        this.spendMemory(start, 200 + length * 16)
+        this.budget.spendText(start, length)
+        this.budget.spendMemory(start, 200 + length * 16)
         return this.bytes.slice(start, start + length)
       }
     }
     const elements = this.elements(at, width, packed)
     if (elements === undefined) throw new Malformed(at, `there is no type ${type}`)
     if (this.path.length >= maxDepth) throw new Malformed(at, `nested deeper than ${maxDepth} values`)
-    this.valuesLeft -= elements.count
-    if (this.valuesLeft < 0) throw new Malformed(at, 'more values than bytes, or than 10 million')
-    this.spendMemory(at, (type === types.map ? 200 : 48) + elements.count * 48)
-    return type === types.map ? this.map(elements) : this.vector(elements)
+    this.budget.spendValues(at, elements.count)
+    this.budget.spendMemory(at, (type === types.map ? 200 : 48) + elements.count * 48)
+    return type === types.map ? this.map(elements, selection) : this.vector(elements, selection)
   }
 
-  private vector(elements: Elements): readonly FlexValue[] {
+  private vector(elements: Elements, selection?: FlexSelection): readonly FlexValue[] {
     // `push` would reserve room for 17 items, and most vectors are pairs.
     const values = new Array<FlexValue>(elements.count)
     for (let index = 0; index < elements.count; index++) {
@@ -204,22 +192,24 @@ class Reader extends FlexBytes {
         elements.at + index * elements.width,
         elements.width,
         this.packedOf(elements, index),
+        selection,
       )
       this.path.pop()
     }
     return values
   }
 
-  private map(elements: Elements): FlexMap {
+  private map(elements: Elements, selection?: FlexSelection): FlexMap {
     const values = new Map<string, FlexValue>()
     let index = 0
     for (const key of this.keysOf(elements)) {
-      this.spendText(elements.at, key.length)
+      this.budget.spendText(elements.at, key.length)
       this.path.push(key)
-      values.set(
-        key,
-        this.value(elements.at + index * elements.width, elements.width, this.packedOf(elements, index)),
-      )
+      const at = elements.at + index * elements.width
+      const packed = this.packedOf(elements, index)
+      if (selection === undefined || Object.hasOwn(selection, key))
+        values.set(key, this.value(at, elements.width, packed, selection?.[key]))
+      else this.budget.lend(() => this.value(at, elements.width, packed))
       this.path.pop()
       index += 1
     }
@@ -331,7 +321,7 @@ class Reader extends FlexBytes {
   }
 
   private text(start: number, end: number): string {
-    this.spendText(start, end - start)
+    this.budget.spendText(start, end - start)
     // This is faster for short texts. V8 would keep longer ones as a chain of their characters.
     if (end - start <= 12) {
       let text = ''
@@ -348,16 +338,5 @@ class Reader extends FlexBytes {
     } catch {
       throw new Malformed(start, 'text is not UTF-8')
     }
-  }
-
-  private spendText(at: number, length: number): void {
-    this.textLeft -= length
-    if (this.textLeft < 0) throw new Malformed(at, 'too much text, or text shared too often')
-    this.spendMemory(at, length * 4)
-  }
-
-  private spendMemory(at: number, bytes: number): void {
-    this.memory += bytes
-    if (!this.fits(this.memory)) throw new Malformed(at, 'too large for the memory of this process')
   }
 }

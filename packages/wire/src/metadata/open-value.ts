@@ -3,8 +3,10 @@ import { codecs, type Undecoded } from '@restate-preflight/core/model'
 import { decodeBilrost, type BilrostMessage } from './bilrost.ts'
 import { formatFlexPath, Mismatch } from './cursor.ts'
 import { openEnvelope, openPayload } from './envelope.ts'
+import type { FitsInMemory } from './flex-budget.ts'
+import type { DecodingStop } from './flex-bytes.ts'
 import type { FlexPath, FlexValue } from './flex-value.ts'
-import { decodeFlexbuffers, type FitsInMemory, offsetOf } from './flexbuffers.ts'
+import { decodeFlexbuffers, type FlexSelection, offsetOf } from './flexbuffers.ts'
 import { parseJson } from './json.ts'
 
 /** The content of a metadata value before it is typed. */
@@ -21,12 +23,16 @@ export type OpenedValue =
 export type Open = (bytes: Uint8Array, fits?: FitsInMemory) => OpenedValue
 
 /** Only flexbuffers, which most keys use. */
-export const openFlexbuffers: Open = (bytes, fits) => {
+export const openFlexbuffers = (
+  bytes: Uint8Array,
+  fits?: FitsInMemory,
+  selection?: FlexSelection,
+): OpenedValue => {
   const envelope = openEnvelope(bytes)
   if (!envelope.ok) return envelope
   const { payload, offset } = envelope
-  const decoded = decodeFlexbuffers(payload, fits)
-  if (!decoded.ok) return failure(offset + decoded.offset, decoded.path, decoded.reason)
+  const decoded = decodeFlexbuffers(payload, fits, selection)
+  if (!decoded.ok) return locateStop(decoded, offset)
   return { ok: true, tree: decoded.value, offsetOf: (path) => offset + offsetOf(payload, path) }
 }
 
@@ -38,7 +44,7 @@ export const openBilrost =
     if (!envelope.ok) return envelope
     const { payload, offset } = envelope
     const decoded = decodeBilrost(payload, message, fits)
-    if (!decoded.ok) return failure(offset + decoded.offset, decoded.path, decoded.reason)
+    if (!decoded.ok) return locateStop(decoded, offset)
     return { ok: true, tree: decoded.value, offsetOf: () => offset }
   }
 
@@ -82,7 +88,12 @@ const openJson: Open = (bytes) => {
   }
 }
 
-const failure = (offset: number, path: FlexPath, reason: string): OpenedValue => ({
+const locateStop = ({ offset, path, reason, isTooLarge }: DecodingStop, start: number): Undecoded => ({
+  ...failure(start + offset, path, reason),
+  ...(isTooLarge && { notUnpacked: 'too-large' }),
+})
+
+const failure = (offset: number, path: FlexPath, reason: string): Undecoded => ({
   ok: false,
   failure: { offset, path: formatFlexPath(path, 'exact'), reason },
 })

@@ -1,7 +1,8 @@
 import { codecs, type NotUnpacked, type Undecoded } from '@restate-preflight/core/model'
-import { type BilrostMessage, decodeBilrost } from './bilrost.ts'
+import { decodeBilrost } from './bilrost.ts'
 import { openPayload } from './envelope.ts'
 import { type Open, openFlexbuffers } from './open-value.ts'
+import { convertOutline, outlineMessage, outlineSelection } from './registry-outline.ts'
 import { findFrameDamage } from './zstd-frame.ts'
 
 /** The content of a Zstandard frame, or why it is not available. */
@@ -14,13 +15,14 @@ export type Unpacked =
 export type Unpack = (frame: Uint8Array) => Unpacked
 
 /**
- * Opens `schema_registry` in either of its codecs. The tree of a compressed registry has only its version: secrets are recognized by the
+ * Opens `schema_registry` in either of its codecs. Of a compressed registry, the tree is always only the outline: secrets are recognized by the
  * names of their fields, which bilrost does not store.
  */
 export const openSchemaRegistry =
-  (unpack: Unpack = () => ({ status: 'unsupported' })): Open =>
+  (part: 'whole' | 'outline', unpack: Unpack = () => ({ status: 'unsupported' })): Open =>
   (bytes, fits) => {
-    if (bytes[0] !== codecs.zstdBilrost) return openFlexbuffers(bytes, fits)
+    if (bytes[0] !== codecs.zstdBilrost)
+      return openFlexbuffers(bytes, fits, part === 'outline' ? outlineSelection : undefined)
     const envelope = openPayload(bytes, codecs.zstdBilrost)
     if (!envelope.ok) return envelope
     const { payload, offset } = envelope
@@ -33,14 +35,11 @@ export const openSchemaRegistry =
     if (content.status !== 'unpacked')
       return { ...failAt(offset, 'the value was not unpacked'), notUnpacked: content.status }
 
-    const decoded = decodeBilrost(content.bytes, registryMessage, fits)
-    if (!decoded.ok) return failAt(offset, `${decoded.reason} (byte ${decoded.offset} after unpacking)`)
-    // Bilrost omits a field that is zero.
-    const version = decoded.value.get('version') ?? 0
-    return { ok: true, tree: new Map([['version', version]]), offsetOf: () => offset }
+    const decoded = decodeBilrost(content.bytes, outlineMessage, fits)
+    if (decoded.ok) return { ok: true, tree: convertOutline(decoded.value), offsetOf: () => offset }
+    const failed = failAt(offset, `${decoded.reason} (byte ${decoded.offset} after unpacking)`)
+    return decoded.isTooLarge ? { ...failed, notUnpacked: 'too-large' } : failed
   }
-
-const registryMessage: BilrostMessage = new Map([[1, { name: 'version', type: 'unsigned' }]])
 
 const failAt = (offset: number, reason: string): Undecoded => ({
   ok: false,

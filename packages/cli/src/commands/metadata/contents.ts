@@ -1,5 +1,5 @@
 import { contentOf, type MetadataRead } from '@restate-preflight/cluster'
-import type { ErrorRecord } from '@restate-preflight/core'
+import { errorRecord, type ErrorRecord } from '@restate-preflight/core'
 import type { MetadataContent } from '@restate-preflight/core/host'
 import type { MetadataContents } from '@restate-preflight/engine'
 
@@ -17,6 +17,7 @@ export const contentsIn = (reads: readonly MetadataRead[], redact: boolean): Pla
     const { key } = read.reading
     if (read.status === 'unread') unread.set(key, read.error)
     else if (read.status === 'absent') contents.set(key, null)
+    else if (read.content.notUnpacked === 'too-large') unread.set(key, errorRecord('RP5010', { target: key }))
     else {
       const { content, raw } = read
       contents.set(key, redact ? content : contentOf(key, raw, content.version ?? undefined, 'keep'))

@@ -46,7 +46,10 @@ export const diffContent = (
   if (before === null || after === null) {
     return changesOf(key, subject, [['key', presence(before), presence(after)]])
   }
-  if (isSameCompressed(before, after)) return []
+  if (isOneCompressedVersion(before, after)) {
+    const isCompared = before.digest !== null && after.digest !== null
+    return isCompared ? changesOf(key, subject, [['deployments', nameDigest(before), nameDigest(after)]]) : []
+  }
   return [
     ...changesOf(key, subject, [
       ['version', text(before.version), text(after.version)],
@@ -80,11 +83,13 @@ export const diffObjects = (
 }
 
 /** Each node encodes its copy itself, so copies of one version can differ in their codec and their compressed size. */
-const isSameCompressed = (before: MetadataContent, after: MetadataContent): boolean =>
+const isOneCompressedVersion = (before: MetadataContent, after: MetadataContent): boolean =>
   [before, after].some(({ codec }) => codec === codecs.zstdBilrost) &&
   [before, after].every(({ failure }) => failure === null) &&
   before.version === after.version &&
   before.bodyVersion === after.bodyVersion
+
+const nameDigest = ({ digest }: MetadataContent): string => `content ${digest?.slice(0, 12)}`
 
 const presence = (content: MetadataContent | null): string | null =>
   content === null ? null : `version ${text(content.version)}, ${content.bytes} bytes`

@@ -83,7 +83,7 @@ export interface MetadataDiffReport {
   readonly nodes: readonly MetadataNode[]
   readonly keys: readonly string[]
   readonly changes: readonly DescribedChange[]
-  /** The keys whose content was not compared, because it is compressed in at least one place. Missing if there are none. */
+  /** The keys whose content was not compared in full, because it is compressed in at least one place. Missing if there are none. */
   readonly compressed?: readonly {
     readonly key: string
     readonly before: MetadataSummary

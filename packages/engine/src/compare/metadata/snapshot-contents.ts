@@ -36,12 +36,17 @@ export const contentsOfSnapshot = (snapshot: Snapshot): MetadataContents => {
     ...(logs.status === 'collected'
       ? [['bifrost_config', content('bifrost_config', { kind: 'logs', value: logs.value })] as const]
       : []),
-    // Their bodies can contain secrets, so a snapshot has only their versions and sizes.
+    // Their bodies can contain secrets, so a snapshot has only their versions and sizes. Earlier releases computed their digests differently.
     ...laterKeys.flatMap((key) => {
       const stored = valueOf(snapshot, facts.stored, key)
       if (stored === undefined) return []
       const name = stored?.codec == null ? null : codecName(stored.codec)
-      return [[key, stored && { ...stored, codecName: name, modifiedAt: null, object: null }] as const]
+      return [
+        [
+          key,
+          stored && { ...stored, codecName: name, digest: null, modifiedAt: null, object: null },
+        ] as const,
+      ]
     }),
     ...[...valuesOf(snapshot, facts.epoch)].map(([partition, epoch]) => {
       const key = epochKey(Number(partition))

@@ -3,6 +3,7 @@ import { clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit
 import { checkTester } from '@restate-preflight/testkit/vitest'
 import { expect, it } from 'vitest'
 import { comparedValues, findingsIn } from '../../../test/re-check.ts'
+import { deployed, storedAt } from '../../../test/deployed.ts'
 import { registered } from '../../../test/compared.ts'
 import { sameVersionSameBody } from './same-version-same-body.ts'
 
@@ -21,8 +22,42 @@ const twoContents = () =>
     .change(facts.cachedPartitionTable, digest('aaaa'), 'N2')
     .change(facts.stored, digest('bbbbbbbbbbbbbbbb'), 'partition_table')
 
+const key = 'schema_registry'
+const stored = storedAt(3)
+const lost = { ...stored, digest: 'lost' }
+const tooLarge: MetadataDigest = { ...stored, digest: null, notUnpacked: 'too-large' }
+
+/** The store has `value`, and N1 to N3 have these copies. */
+const withRegistries = (copies: readonly MetadataDigest[], value = stored) => {
+  const nodes = copies.map((copy, index) => [`N${index + 1}`, copy] as const)
+  const versions = Object.fromEntries(nodes.map(([node, { version }]) => [node, version ?? 0]))
+  const builder = deployed(clusterBuilder(), value, versions)
+  for (const [node, copy] of nodes) builder.set(facts.cachedRegistry, copy, node)
+  return builder
+}
+
 checkTester(sameVersionSameBody, {
   passes: [
+    {
+      name: 'the same registry in two codecs',
+      snapshot: withRegistries([stored, { ...stored, codec: 8 }, stored]),
+    },
+    { name: 'a registration in progress', snapshot: withRegistries([storedAt(2), stored, storedAt(4)]) },
+    {
+      name: 'a registry while a node is down',
+      snapshot: withRegistries([stored, stored, stored]).down('N3'),
+    },
+    {
+      name: 'a stored registry in the old format',
+      snapshot: withRegistries([lost, lost, lost], { ...stored, digest: null }),
+    },
+    {
+      name: 'a snapshot of an earlier release, without the registries of the nodes',
+      snapshot: ['N1', 'N2', 'N3'].reduce(
+        (builder, node) => builder.lose(facts.cachedRegistry, node, 'RP6003'),
+        withRegistries([stored, stored, stored]),
+      ),
+    },
     {
       name: 'an old server whose cache lacks the features',
       snapshot: registered(clusterBuilder(), {}, { 2: '1.6.2' }).change(
@@ -51,6 +86,16 @@ checkTester(sameVersionSameBody, {
     },
   ],
   finds: [
+    {
+      name: 'a registry that only the nodes have',
+      snapshot: withRegistries([lost, lost, lost]),
+      findings: [{ message: 'bodies-differ', targets: [key] }],
+    },
+    {
+      name: 'a registry that differs on one node, while that of another is not read',
+      snapshot: withRegistries([stored, lost, lost]).lose(facts.cachedRegistry, 'N3', 'RP3001'),
+      findings: [{ message: 'bodies-differ', targets: [key] }],
+    },
     {
       name: 'an old server that differs in a cluster without features',
       snapshot: registered(clusterBuilder(), { features: [] }, { 2: '1.6.2' }).change(
@@ -93,6 +138,16 @@ checkTester(sameVersionSameBody, {
   ],
   unknown: [
     {
+      name: 'a registry that a working node does not send in time',
+      snapshot: withRegistries([stored, stored, lost]).lose(facts.cachedRegistry, 'N3', 'RP3001'),
+      targets: [key],
+    },
+    {
+      name: 'a stored registry that is too large for this process',
+      snapshot: withRegistries([stored, stored, stored], tooLarge),
+      targets: [key],
+    },
+    {
       name: 'a key that is only readable in one place',
       snapshot: clusterBuilder({ nodes: 1 }).change(facts.stored, undecodable, 'nodes_config'),
       targets: ['nodes_config'],
@@ -125,4 +180,30 @@ it('only confirms a difference in the same version', () => {
     comparedValues(sameVersionSameBody, draft),
   )
   expect(values).toEqual([{ unchanged: [5] }])
+})
+
+it.for([
+  [
+    'after n1 has restarted',
+    [stored, lost, lost],
+    /--node N2 -o restatectl.+put --key schema_registry --version 3/,
+  ],
+  [
+    'if it is compressed',
+    [stored, lost, { ...lost }].map((copy) => ({ ...copy, codec: 8 })),
+    /--node N2 -o raw=/,
+  ],
+  ['if the nodes have two other contents', [lost, { ...lost, digest: 'third' }, stored], /explain/],
+  ['if a node has a newer version', [lost, lost, storedAt(4)], /explain/],
+] as const)('repairs the registry only from a sure witness: %s', ([, copies, expected]) => {
+  const [finding] = findingsIn(sameVersionSameBody, withRegistries(copies).build())
+  const words = JSON.stringify(finding?.texts.fix, (_, value: unknown) =>
+    typeof value === 'object' && value !== null && 'args' in value
+      ? [JSON.stringify('input' in value ? value.input : ''), JSON.stringify(value.args)]
+          .join()
+          .replaceAll('","', ' ')
+      : value,
+  )
+  expect(words).toMatch(expected)
+  expect(words.includes('metadata put')).toBe(expected.source.includes('put'))
 })

@@ -3,27 +3,29 @@ import {
   clusterSubject,
   compareText,
   defineCheck,
+  errorRecord,
   facts,
   list,
   type MetadataDigest,
   nodeKey,
   preflight,
 } from '@restate-preflight/core'
-import { isCachedKey } from '@restate-preflight/core/helpers'
+import { cachedVersion } from '@restate-preflight/core/helpers'
 import type { NodesConfiguration } from '@restate-preflight/core/model'
 import { nodesWithout } from '../../older-servers.ts'
 import { causesOfDifference } from '../../split-clusters.ts'
 import { undecoded } from '../../undecoded.ts'
 import { correctByHand, keepRunning } from '../../repairs.ts'
+import { type Copy, theStore } from './copy.ts'
+import { repairRegistry, whyNotComparable } from './registry.ts'
 
 /** The metadata that nodes return from their caches, with the name of the fact. */
 const caches = [
   { key: 'nodes_config', cache: 'nodesConfiguration' },
   { key: 'partition_table', cache: 'partitionTable' },
   { key: 'bifrost_config', cache: 'logs' },
+  { key: 'schema_registry', cache: 'registry' },
 ] as const
-
-const theStore = 'the metadata store'
 
 export const sameVersionSameBody = defineCheck({
   id: 'consistency/same-version-same-body',
@@ -35,13 +37,16 @@ export const sameVersionSameBody = defineCheck({
     nodesConfiguration: facts.cachedNodesConfiguration,
     partitionTable: facts.cachedPartitionTable,
     logs: facts.cachedLogs,
+    registry: facts.cachedRegistry,
+    idents: facts.ident,
     stored: facts.stored,
     fingerprints: facts.fingerprint,
     register: facts.nodesConfiguration,
   },
   absence: {
-    spared: ['stored', 'register'],
-    handled: ['nodesConfiguration', 'partitionTable', 'logs', 'fingerprints'],
+    // Snapshots of earlier releases have no registries of nodes.
+    spared: ['stored', 'register', 'registry'],
+    handled: ['nodesConfiguration', 'partitionTable', 'logs', 'idents', 'fingerprints'],
   },
   messages: {
     'bodies-differ': {
@@ -64,11 +69,14 @@ export const sameVersionSameBody = defineCheck({
   unchanged: ['version'],
   run({ target, look, facts, available, nameOf, report, unknown, notApplicable }) {
     const kind = caches.find(({ key }) => key === target.id)
-    if (kind === undefined)
-      return notApplicable(
-        isCachedKey(target.id) ? 'of caches only its version is read' : 'nodes do not cache it',
-      )
+    if (kind === undefined) return notApplicable('nodes do not cache it')
     const stored = look('stored')
+    const isRegistry = kind.key === 'schema_registry'
+    const answering = isRegistry ? [...available('idents')] : []
+    const holding = answering.filter(([, ident]) => cachedVersion(ident, kind.key) > 0)
+    const copies = holding.map(([node]) => look('registry', node))
+    const reason = answering.length > 0 ? whyNotComparable(copies, stored) : null
+    if (reason !== null) return notApplicable(reason)
     const register = available('register').get(clusterSubject)
     const incomplete = new Set(kind.key === 'nodes_config' ? listNodesThatDropFeatures(register) : [])
     const places = comparable([
@@ -77,6 +85,13 @@ export const sameVersionSameBody = defineCheck({
     ])
     const byVersion = Map.groupBy(places, ({ version }) => version)
     const differing = [...byVersion].filter(([, held]) => new Set(held.map(({ digest }) => digest)).size > 1)
+    if (differing.length === 0) {
+      // A registry is large enough to exceed a limit of this run on a node that works, and that node may have the only good copy.
+      for (const copy of copies) if (copy.status === 'unavailable') return unknown(copy.error)
+      const values = [...available(kind.cache).values(), stored.status === 'collected' ? stored.value : null]
+      if (values.some((value) => value?.notUnpacked === 'too-large'))
+        return unknown(errorRecord('RP5010', { target: target.id }))
+    }
     if (differing.length === 0 && places.length < 2) {
       if (facts.stored === null) return notApplicable('it does not exist')
       const why = 'fewer than two places hold a content that can be decoded'
@@ -93,7 +108,8 @@ export const sameVersionSameBody = defineCheck({
         .map(({ place, digest }) => ({ node: place, content: digest }))
       const data = { key: target.id, version, holders: holders.toSorted(compareText) }
       const follows = causesOfDifference(onNodes, available('fingerprints'))
-      report('bodies-differ', data, { magnitude: byDigest.size - 1, follows })
+      const fix = isRegistry && follows.length === 0 ? repairRegistry(held, places) : null
+      report('bodies-differ', data, { magnitude: byDigest.size - 1, follows, ...(fix && { fix }) })
     }
   },
 })
@@ -105,9 +121,9 @@ const listNodesThatDropFeatures = (register: NodesConfiguration | undefined): re
 }
 
 /** Contents that can be compared. Version 0 is a placeholder that each node creates itself. */
-const comparable = (held: readonly (readonly [place: string, value: MetadataDigest])[]) =>
-  held.flatMap(([place, { bodyVersion, digest }]) =>
+const comparable = (held: readonly (readonly [place: string, value: MetadataDigest])[]): readonly Copy[] =>
+  held.flatMap(([place, { bodyVersion, digest, codec }]) =>
     bodyVersion === null || bodyVersion === 0 || digest === null
       ? []
-      : [{ place, version: bodyVersion, digest }],
+      : [{ place, version: bodyVersion, digest, codec }],
   )
