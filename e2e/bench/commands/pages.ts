@@ -20,6 +20,7 @@ const listPaths = (period: string, run: string): Readonly<Record<string, string>
   report: '/clusters/shop/report',
   'past report': `/clusters/shop/runs/${run}`,
   alerts: '/alerts',
+  incidents: '/incidents',
   runbook: '/checks/health/node-alive',
   metrics: '/metrics',
 })

@@ -34,7 +34,7 @@ export const writePast = async (
         case when hours < ${keptHours} then report end, hours || '-' || base
       from shift, run where hours < ${keptHours} or at = ${start} order by 3;
     insert into hour select cluster, hour - hours, at - hours * ${hourMs}, numbers, fingerprint from shift, hour;
-    update period set since = since - ${(days * 24 - 1) * hourMs} where since = ${start};`)
+    update period set began = began - ${(days * 24 - 1) * hourMs}, since = since - ${(days * 24 - 1) * hourMs} where since = ${start};`)
   return ids.at(-1) ?? ''
 }
 

@@ -120,13 +120,18 @@ describe.skipIf(skip)(
       },
     )
 
-    it('filters the services, also the idle ones, and keeps the filter through a refresh', async () => {
+    it('filters the services, also the idle ones, and keeps the filter through a refresh and Back', async () => {
       await open('/clusters/shop')
       await page.getByRole('searchbox').fill('statement 7')
       const checked = await page.locator('.hero time').getAttribute('datetime')
       await page.locator(`.hero time:not([datetime="${checked}"])`).waitFor()
       expect(await page.locator('[data-name]:visible').allInnerTexts()).toEqual([idle[7]])
       expect(await page.locator('input:focus').inputValue()).toBe('statement 7')
+      await page.getByRole('link', { name: 'latest report' }).click()
+      await page.goBack()
+      await page.locator('#connection.live').waitFor()
+      expect(await page.locator('[data-name]:visible').allInnerTexts()).toEqual([idle[7]])
+      expect(await page.getByRole('searchbox').inputValue()).toBe('statement 7')
     })
 
     it('has a page for a service, with its handlers, errors and releases', async () => {

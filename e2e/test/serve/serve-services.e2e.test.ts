@@ -1,4 +1,5 @@
 import { writeFile } from 'node:fs/promises'
+import { DatabaseSync } from 'node:sqlite'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type Developer, developerAt, serveServices, startCluster } from '@restate-preflight/local-cluster'
 import { startReceiver } from '@restate-preflight/local-cluster/harness'
@@ -19,6 +20,10 @@ interface Alert {
   readonly severity: string
   readonly answer: string
   readonly link: string
+  readonly since: string
+  readonly endedAt?: string
+  readonly changedAt: string
+  readonly durationSeconds: number
 }
 
 const soon = { ...eventually, interval: 500 }
@@ -52,6 +57,9 @@ describe.skipIf(browser.skip !== undefined)(
     let url: string
     let page: Page
     let release: string
+    let node: { kill(): Promise<unknown>; start(): Promise<unknown> }
+    /** The incident of the second failure, and what its page has shown when that ended. */
+    let relapse: { readonly link: string; readonly times: string }
 
     beforeAll(async () => {
       if (browser.skip !== undefined) return
@@ -60,6 +68,7 @@ describe.skipIf(browser.skip !== undefined)(
       const cluster = running.use(await startCluster({ driver: 'processes', nodes: 1 }))
       await cluster.provision({ partitions: 2 })
       await cluster.waitUntilServing({ settled: false })
+      node = cluster.node('n1')
       developer = developerAt(cluster.node('n1'))
       await developer.register(running.use(await serveServices([cart(new Set()), stock])))
       running.use(keepCalling(developer))
@@ -164,9 +173,9 @@ describe.skipIf(browser.skip !== undefined)(
     ] as const)('is accessible and fits the screen: %s, %i px', async (colorScheme, width) => {
       await page.emulateMedia({ colorScheme })
       await page.setViewportSize({ width, height: 900 })
-      for (const path of ['/', '/clusters/admin', '/clusters/shop']) {
+      for (const path of ['/', '/incidents', '/clusters/admin', '/clusters/shop']) {
         await page.goto(url + path)
-        expect(await page.title()).toContain('Cart/')
+        expect(path === '/incidents' ? await page.innerText('main') : await page.title()).toContain('Cart/')
         expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width)
         await page.evaluate(axe.source)
         expect(
@@ -185,23 +194,67 @@ describe.skipIf(browser.skip !== undefined)(
       )
       await cartRow().getByRole('link').click()
       await page.getByText(/No outage now\. The last outage ended on .* UTC, after /u).waitFor()
+      const failed = page.locator('#trend-service-calls-failing')
+      const [, shares = []] = JSON.parse((await failed.getAttribute('data-points')) ?? '') as number[][]
+      expect(Math.max(...shares)).toBeGreaterThan(0)
+      expect(JSON.parse((await failed.getAttribute('data-axis')) ?? '')).toHaveProperty('outages.0')
       await page.getByRole('link', { name: 'last incident' }).click()
       await page.getByRole('heading', { level: 1, name: /Resolved: shop: .*Cart\/add/u }).waitFor()
     })
 
-    it('shows until when the incident of a relapse stays open', async () => {
+    /** The duration, the start and the end on the page of an incident. */
+    const readTimes = async (): Promise<string> =>
+      /Lasted .* ended [^U]*UTC/u.exec(
+        (await page.locator('.hero').innerText()).replaceAll(/\s+/gu, ' '),
+      )?.[0] ?? expect.unreachable()
+
+    it('shows a relapse as ended when its calls succeed, although the message about that waits', async () => {
+      const brokenAt = Date.now()
       broken.add('add')
       await expect.poll(() => lastAlerts()[0]?.change, soon).toBe('opened')
-      await page.goto(lastAlerts()[0]?.link ?? '')
+      const { link, since } = lastAlerts()[0] ?? expect.unreachable()
+      // A call that was sent just before can be the first to fail.
+      expect(Date.parse(since)).toBeGreaterThan(brokenAt - 2_000)
+      await page.goto(link)
       broken.clear()
-      await page.getByRole('heading', { level: 1, name: 'Quiet for now' }).waitFor()
-      const [seen = '', until = ''] = await Promise.all(
-        (await page.locator('#held time').all()).map(async (time) =>
-          String(await time.getAttribute('datetime')),
-        ),
-      )
-      expect(Date.parse(until) - Date.parse(seen)).toBe(30 * 60_000)
+      await page.getByRole('heading', { level: 1, name: /Ended: shop: .*Cart\/add fail/u }).waitFor()
+      await page.locator('#held').waitFor()
+      relapse = { link, times: await readTimes() }
+      await page.goto(`${url}/incidents?cluster=shop`)
+      expect(await page.locator('.incidents .chip').allInnerTexts()).toEqual(['Ended', 'Resolved'])
       expect(lastAlerts()[0]?.change).not.toBe('resolved')
+    })
+
+    it('opens another incident for a node that stops in the meantime', async () => {
+      const stoppedAt = Date.now()
+      await node.kill()
+      await expect.poll(() => lastAlerts()[0]?.link, soon).not.toBe(relapse.link)
+      const { link, since, change } = lastAlerts()[0] ?? expect.unreachable()
+      expect(change).toBe('opened')
+      expect(Date.parse(since)).toBeGreaterThan(stoppedAt)
+      await page.goto(link)
+      await node.start()
+      await page.getByRole('heading', { level: 1, name: /Resolved: shop: /u }).waitFor()
+      expect(await page.locator('h1').innerText()).not.toContain('Cart')
+    })
+
+    it('leaves the delay of the message out of the duration', async () => {
+      {
+        // Moves the last sighting of each outage 30 minutes back, instead of waiting.
+        using history = new DatabaseSync(fixture('serve-services.db'), { timeout: 30_000 })
+        const earlier = JSON.stringify(new Date(Date.now() - 30 * 60_000))
+        history.function('expire', (state) => String(state).replaceAll(/(?<="seenAt":)"[^"]*"/gu, earlier))
+        history.exec('update alert_state set state = expire(state)')
+      }
+      const last = () => alerts.findLast(({ link }) => link === relapse.link)
+      await expect.poll(() => last()?.change, soon).toBe('resolved')
+      const { since, endedAt = '', changedAt, durationSeconds } = last() ?? expect.unreachable()
+      expect(endedAt < changedAt).toBe(true)
+      expect(durationSeconds).toBe(Math.round((Date.parse(endedAt) - Date.parse(since)) / 1_000))
+      await page.goto(url)
+      await page.locator(`.incidents a[href="${new URL(relapse.link).pathname}"]`).click()
+      await page.getByRole('heading', { level: 1, name: /Resolved: shop: .*Cart\/add fail/u }).waitFor()
+      expect(await readTimes()).toBe(relapse.times)
     })
   },
 )
@@ -212,7 +265,8 @@ const keepCalling = (developer: Developer): AsyncDisposable => {
   const calling = (async () => {
     while (!stop.signal.aborted) {
       for (const target of [...handlers.map((name) => `Cart/${name}`), 'Stock/count'])
-        await developer.send(target)
+        // A test stops the node.
+        await developer.send(target).catch(() => undefined)
       await sleep(500)
     }
   })()

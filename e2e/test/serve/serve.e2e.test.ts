@@ -209,7 +209,7 @@ describe.skipIf(skip !== undefined)(
     it('shows the end on the open page of the incident, with all its messages', async () => {
       await incidentPage.getByRole('heading', { level: 1, name: /Resolved: shop: .*stalled/u }).waitFor()
       expect(await incidentPage.locator('.hero').innerText()).toMatch(
-        /is over\.\s+Lasted \d.*first seen .*UTC.*ended /su,
+        /is over\.\s+Lasted \d.*began .*UTC.*ended /su,
       )
       const own = alerts.filter(({ link }) => link === incidentPage.url())
       expect(await incidentPage.locator('#messages li').count()).toBe(own.length)
@@ -289,7 +289,14 @@ describe.skipIf(skip !== undefined)(
       await page.emulateMedia({ colorScheme })
       await page.setViewportSize({ width, height: 900 })
       const incident = new URL(alerts.at(-1)?.link ?? '').pathname
-      for (const path of ['/', '/alerts', incident, '/checks/health/node-alive', '/clusters/shop']) {
+      for (const path of [
+        '/',
+        '/alerts',
+        '/incidents',
+        incident,
+        '/checks/health/node-alive',
+        '/clusters/shop',
+      ]) {
         await page.goto(url + path)
         await page.locator('#connection.live').waitFor()
         expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width)

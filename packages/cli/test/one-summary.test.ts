@@ -274,7 +274,7 @@ const readers: Readonly<Record<string, Reader>> = {
       const cluster = { name: 'production', status: report, report, others: [] }
       const summary = summaryOf(cluster, Infinity, 0)
       return withoutTags(
-        clusterPage({ cluster, summary, timeline: null, alerts: null, last: '24h' }).main.markup,
+        clusterPage({ cluster, summary, timeline: null, incidents: null, last: '24h' }).main.markup,
       )
     },
   },

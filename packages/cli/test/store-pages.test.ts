@@ -28,7 +28,7 @@ const tonesWith = async ({ id, tags, severity }: Pick<Check, 'id' | 'tags' | 'se
   })
   const cluster = { name: 'shop', status: report, report, others: [] }
   const summary = summaryOf(cluster, 60_000, Date.parse(report.run.endedAt))
-  const dashboard = clusterPage({ cluster, summary, timeline: null, alerts: null, last: '24h' })
+  const dashboard = clusterPage({ cluster, summary, timeline: null, incidents: null, last: '24h' })
   const [section = ''] = /<section id="metadata".*?<\/section>/s.exec(htmlReport(report, {})) ?? []
   expect(section).toContain('Measured by each node')
   return [

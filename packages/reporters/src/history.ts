@@ -9,7 +9,7 @@ import {
   type RegistrationReport,
   toRelease,
 } from '@restate-preflight/engine'
-import { namesOf } from './node-names.ts'
+import { namesOf, sortedByName } from './node-names.ts'
 import { decisionWords, verdictGlyphs } from './phrases.ts'
 import { hanging, padEnd, wrap } from './screen/layout.ts'
 import { joinBlocks, pageOf, textWidth, type Block, type Page } from './screen/page.ts'
@@ -138,15 +138,24 @@ const wasFor = (event: HistoryEvent, now: string, words = event.value): string =
   return event.since === now ? `is ${words}` : `has been ${words} ${durationOf(event, now)}`
 }
 
-/** If there were few runs, the state may have ended long before a run noticed it. */
-const durationOf = ({ since, lastSeenAt, until }: HistoryEvent, now: string): string => {
-  const [start, seen, end] = [since, lastSeenAt, until ?? now].map((instant) => Date.parse(instant)) as [
-    number,
-    number,
-    number,
-  ]
-  return `for ${end - seen > seen - start ? 'at most ' : ''}${elapsedToSecond(end - start)}`
+const durationOf = (event: HistoryEvent, now: string): string =>
+  `for ${describeLength({ ...event, until: event.until ?? now })}`
+
+type EventTimes = Pick<HistoryEvent, 'since' | 'lastSeenAt' | 'until'>
+
+/** `4 min`, or `at most 4 min`. Something that goes on counts until it was last seen. */
+export const describeLength = (times: EventTimes): string => {
+  const ms = Date.parse(times.until ?? times.lastSeenAt) - Date.parse(times.since)
+  return `${isEndUncertain(times) ? 'at most ' : ''}${elapsedToSecond(ms)}`
 }
+
+/** If there were few runs, something may have ended long before a run noticed it. */
+export const isEndUncertain = ({ since, lastSeenAt, until }: EventTimes): boolean => {
+  const seenMs = Date.parse(lastSeenAt) - Date.parse(since)
+  return Date.parse(until ?? lastSeenAt) - Date.parse(lastSeenAt) > Math.min(seenMs, maxUnseenMs)
+}
+
+const maxUnseenMs = 5 * 60_000
 
 /** States that are not adjectives. */
 const clusterWords: Readonly<Partial<Record<ClusterState, string>>> = {
@@ -164,7 +173,7 @@ const nodeWords: Readonly<Partial<Record<NodeState, string>>> = {
 }
 
 const restartLines = (page: Page, { nodes, from }: HistoryReport): Block => {
-  const restarted = nodes.filter(({ restarts }) => restarts > 0)
+  const restarted = sortedByName(nodes).filter(({ restarts }) => restarts > 0)
   const name = namesOf(nodes)
   const each = restarted.map(({ id, restarts }) => `${restarts} on ${name(id)}`).join(', ')
   return restarted.length === 0 ? [] : wrap(`Restarts since ${timeOf(from)}: ${each}`, textWidth(page))

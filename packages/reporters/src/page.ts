@@ -1,5 +1,12 @@
 /** The parts of the HTML report, for other pages about clusters. */
-export { eventText, registrationText, unlistedText, versionsText } from './history.ts'
+export {
+  describeLength,
+  eventText,
+  isEndUncertain,
+  registrationText,
+  unlistedText,
+  versionsText,
+} from './history.ts'
 export { callMarks, callTable, serviceTable } from './html/calls.ts'
 export { findingCard, findingCards, stepList } from './html/findings.ts'
 export { gapsSection } from './html/gaps.ts'
@@ -12,7 +19,7 @@ export { registeredSection } from './html/registered.ts'
 export { style } from './html/style.ts'
 export { memberTable } from './html/metadata.ts'
 export { findStoreFindings, markStore } from './store-findings.ts'
-export { namesOf, withNamedServers } from './node-names.ts'
+export { namesOf, sortedByName, withNamedServers } from './node-names.ts'
 export { sizeOf, stateMarks } from './pretty/header.ts'
 export { nodeMark } from './pretty/nodes.ts'
 export { printable } from './printable.ts'

@@ -8,10 +8,10 @@ import { eventText } from '@restate-preflight/reporters/page'
 import { clusterBuilder, deployment, invocations, service } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { failing, reportOf } from '../test/reports.ts'
-import { afterRun, type AlertState, noIncidents } from './alerts/incidents.ts'
+import { afterRun } from './alerts/incidents.ts'
+import { type AlertState, noIncidents } from './alerts/state.ts'
 import { clusterPage } from './dashboard/cluster.ts'
 import { documentOf } from './dashboard/document.ts'
-import { incidentPage } from './dashboard/incident.ts'
 import { overviewPage } from './dashboard/overview.ts'
 import { summaryOf } from './summary.ts'
 import { timelineOf } from './timeline.ts'
@@ -120,7 +120,7 @@ const shownAfter = async (...runs: readonly Report[]) => {
     events: timeline.events.map(
       (event) => `${event.since.slice(11, 19)} ${event.run} ${eventText(event, timeline.until, String)}`,
     ),
-    page: documentOf(clusterPage({ cluster, summary, timeline, alerts: null, last: '1h' })),
+    page: documentOf(clusterPage({ cluster, summary, timeline, incidents: null, last: '1h' })),
     overview: documentOf(overviewPage([{ summary, past: timeline }], null)),
   }
 }
@@ -152,20 +152,6 @@ it('keeps an incident that relapses open until it has been quiet for 30 minutes'
   expect(changesIn([out, healthy, out, healthy, out, more, out, ...quiet, out, healthy]).changes).toBe(
     `opened resolved opened - - worse better ${'- '.repeat(29)}resolved opened resolved`,
   )
-})
-
-it('shows until when an incident that has relapsed stays open', async () => {
-  const healthy = await shop()
-  const out = broken(healthy, ['add'])
-  const pageAfter = (...runs: readonly Report[]): string => {
-    const { state } = changesIn(runs)
-    const alerts = [state.incidents[0]?.last ?? expect.unreachable()] as const
-    return incidentPage({ alerts, state, watched: undefined, past: null, now: start }).main.markup
-  }
-  expect(pageAfter(out, healthy, out, healthy)).toMatch(
-    /Quiet for now.*stays open\s+until\s.*Jan 5, 12:32:00 UTC/su,
-  )
-  expect(pageAfter(out, healthy, out, healthy, out)).not.toContain('stays open')
 })
 
 it('leaves the runs of an audit out of the charts', async () => {
@@ -307,6 +293,19 @@ it('shows next to the nodes that there is no ingress', async () => {
 })
 
 describe('an incident', () => {
+  it('whose end waits to be sent is not continued by another handler of its service', async () => {
+    const [finding = expect.unreachable()] = (await reportOf('shop', failing())).findings
+    const healthy = await shop()
+    const findings = [{ ...finding, check: 'services/calls-succeed', key: 'Cart', targets: [] }]
+    const [add, pay] = [
+      { ...broken(healthy, ['add']), findings },
+      { ...broken(healthy, ['pay']), findings },
+    ]
+    expect(changesIn([add, healthy, add, healthy, pay]).changes).toBe(
+      'opened resolved opened - resolved,opened',
+    )
+  })
+
   it.each([
     ['opens at once with one broken handler', [[], ['add'], ['add'], []], '- opened - resolved'],
     [
@@ -321,10 +320,10 @@ describe('an incident', () => {
     expect(changesIn(runs).changes).toBe(expected)
   })
 
-  it('gets worse if the ingress fails, although the broken handlers are then not seen', async () => {
+  it('stays open next to a new one if the ingress fails, and the broken handlers are then not seen', async () => {
     const refusing = await withoutIngress()
     const failed = { ...refusing, gate: { ...refusing.gate, passed: false } }
-    expect(changesIn([broken(await shop(), ['add', 'view']), failed]).changes).toBe('opened worse')
+    expect(changesIn([broken(await shop(), ['add', 'view']), failed]).changes).toBe('opened opened')
   })
 
   it('about a handler is not resolved by a single check that does not examine services', async () => {

@@ -11,7 +11,7 @@ import {
 } from '@restate-preflight/history'
 import { namesOf } from '@restate-preflight/reporters/page'
 import type { LiveCluster } from './live.ts'
-import { recordedOf } from './timeline.ts'
+import { type PastOutage, recordedOf, toPastOutage } from './timeline.ts'
 import { type Trend, trendOf } from './trend.ts'
 
 /** What runs have recorded about the metadata store. */
@@ -19,6 +19,8 @@ export interface StorePast {
   readonly plots: readonly { readonly title: string; readonly trends: readonly Trend[] }[]
   /** Each new leader, the newest first. */
   readonly leaders: readonly { readonly at: string; readonly text: string }[]
+  /** The outages of the cluster itself. */
+  readonly outages: readonly PastOutage[]
   readonly forecast: LimitForecast | undefined
   readonly changes: HistoryReport
 }
@@ -55,6 +57,7 @@ export const storePastOf = async (
   })
   const changes = await historyReport(history, recorded, from, { onlyMetadata: true, limit: maxChanges })
   const leaders = await history.periods(recorded.id, { from, kinds: ['metadata-leader'] })
+  const outages = await history.periods(recorded.id, { from, kinds: ['outage'] })
   const { forecasts } = await forecastReport(history, recorded, null)
   const name = namesOf(changes.nodes)
   const plot = (metric: (typeof ofNodes | typeof ofStore)[number], node: string | null): Trend => {
@@ -85,6 +88,7 @@ export const storePastOf = async (
       .slice(1)
       .map(({ since, value }) => ({ at: instantOf(since), text: name(value) }))
       .toReversed(),
+    outages: outages.map(toPastOutage).filter(({ isOfServices }) => !isOfServices),
     forecast: forecasts.find(({ metric }) => metric.id === 'metadata-size'),
     changes,
   }

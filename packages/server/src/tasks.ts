@@ -1,6 +1,6 @@
 import { elapsed } from '@restate-preflight/core/host'
 import { deliver, deliveryTimeoutMs, sendTo } from './alerts/delivery.ts'
-import { stableId } from './alerts/incidents.ts'
+import { stableId } from './alerts/state.ts'
 import type { Outbox } from './alerts/outbox.ts'
 import { type Receiver, wants } from './alerts/receivers.ts'
 import { send } from './alerts/send.ts'

@@ -36,6 +36,8 @@ export interface Past {
 
 /** An outage, from its start until the first check that showed its end, or else the last one that showed it. */
 export interface PastOutage extends Interval {
+  /** The last check that showed it. */
+  readonly lastSeenAt: string
   /** Whether it only affected services. Otherwise, it was an outage of the cluster itself. */
   readonly isOfServices: boolean
   /** Null if it names no service. */
@@ -202,6 +204,7 @@ const pastIn = async (
 
 export const toPastOutage = (period: Period): PastOutage => ({
   ...durationOf(period),
+  lastSeenAt: instantOf(period.until),
   isOfServices: isServiceOutage(period.subject),
   service: serviceIn(period),
   problem: period.label,
@@ -214,3 +217,13 @@ const intervalOf = ({ since, until }: RunGap): Interval => ({
   since: instantOf(since),
   until: instantOf(until),
 })
+
+/** The times to mark in a chart: the outages of the cluster and of its services, and those in which no node answered. */
+export const listOutageTimes = ({ outages, states }: Past): readonly MarkedOutage[] => [
+  ...outages,
+  ...states
+    .filter(({ state }) => state === 'no-contact')
+    .map(({ since, until, lastSeenAt }) => ({ since, until: until ?? lastSeenAt, service: null })),
+]
+
+export type MarkedOutage = Pick<PastOutage, 'since' | 'until' | 'service'>

@@ -11,7 +11,7 @@ import {
 import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 
 /** Reports each node that does not answer. */
-const alive: Check = defineCheck({
+export const alive: Check = defineCheck({
   id: 'test/alive',
   should: 'every node answers',
   severity: 'high',

@@ -7,12 +7,10 @@ import { glyph, html, nodeRows, prose, section, type Markup } from './markup.ts'
 const maxTiles = 500
 const maxRows = 200
 
-/** A tile and a row for each node. Nodes that are not serving come first. */
+/** A tile and a row for each node. */
 export const nodesSection = ({ cluster }: Report): Markup | null => {
   const nodes = sortedByName(cluster.nodes)
   if (nodes.length === 0) return null
-  const troubled = nodes.filter(({ state }) => state !== 'serving')
-  const ordered = [...troubled, ...nodes.filter(({ state }) => state === 'serving')]
   const left = nodes.length - maxRows
   const name = namesOf(nodes)
   return section(
@@ -32,16 +30,24 @@ export const nodesSection = ({ cluster }: Report): Markup | null => {
       </ul>
     </figure>`,
     nodeRows(
-      `State of each node${troubled.length === 0 ? '' : ', problems first'}${left > 0 ? `; ${counted(left, 'more node')} are not shown` : ''}.`,
+      `State of each node${left > 0 ? `; ${counted(left, 'more node')} are not shown` : ''}.`,
       ['Node', 'State', 'Up', 'Version', 'Admin', 'Worker', 'Log server', 'Metadata', 'Address'],
-      ordered.slice(0, maxRows).map((node) => row(node, name)),
+      selectNodes(nodes, maxRows).map((node) => row(node, name)),
     ),
   )
 }
 
 const maxShortRows = 9
 
-/** The state of the first nodes, with their part in the metadata store. Nodes that are not serving come first. */
+/** Nodes have the same order on every page. If they do not all fit, serving ones are left out first. */
+const selectNodes = (nodes: readonly NodeReport[], limit: number): readonly NodeReport[] =>
+  sortedByName(
+    sortedByName(nodes)
+      .toSorted((a, b) => Number(a.state === 'serving') - Number(b.state === 'serving'))
+      .slice(0, limit),
+  )
+
+/** The state of some nodes, with their part in the metadata store. */
 export const nodeTable = ({ cluster: { nodes, metadata } }: StatusReport): Markup | null => {
   if (nodes.length === 0) return null
   const name = namesOf(nodes)
@@ -53,9 +59,9 @@ export const nodeTable = ({ cluster: { nodes, metadata } }: StatusReport): Marku
     return metadata.missing.includes(id) ? 'missing' : metadata.leader === id ? 'leader' : 'member'
   }
   return nodeRows(
-    `Nodes: ${stateCounts(ordered)}${nodes.length > maxShortRows ? `. The first ${maxShortRows} are shown.` : ''}`,
+    `Nodes: ${stateCounts(ordered)}${nodes.length > maxShortRows ? `. ${maxShortRows} are shown.` : ''}`,
     ['Node', 'State', 'Metadata', 'Up', 'Version'],
-    ordered.slice(0, maxShortRows).map(
+    selectNodes(nodes, maxShortRows).map(
       (node) =>
         html`<tr>
           <th scope="row">${name(node.id)}</th>

@@ -1,6 +1,10 @@
 import type { Severity } from '@restate-preflight/core'
+import { elapsedToSecond } from '@restate-preflight/core/host'
 import type { Verdict } from '@restate-preflight/engine'
+import type { Problem } from '@restate-preflight/history'
+import { isEndUncertain } from '@restate-preflight/reporters/page'
 import { incidentPath } from '../paths.ts'
+import { findEnd, type IncidentTimes, measureDuration } from './incident-times.ts'
 
 /** A change of an incident, as it is stored and as `format: json` sends it. Fields are only added. */
 export interface Alert {
@@ -34,8 +38,13 @@ export interface Alert {
   readonly waivers: readonly AlertWaiver[]
   /** The first step of the advice. */
   readonly fix: string | null
-  /** The start of the incident. */
+  /** The start of the incident, which is that of its first problem. */
   readonly since: string
+  /** The end of its last problem, which can be long before `changedAt`. Missing while a problem goes on, and in alerts of earlier releases. */
+  readonly endedAt?: string
+  /** Its outages and findings with their own times, the earliest first. Missing in alerts of earlier releases. */
+  readonly problems?: readonly Problem[]
+  /** How long it has had a problem, without the times between a recovery and a relapse. */
   readonly durationSeconds: number
   /** The time of this change. */
   readonly changedAt: string
@@ -52,6 +61,8 @@ export type AlertChange = 'opened' | 'worse' | 'better' | 'changed' | 'waived' |
 
 export interface AlertFinding {
   readonly check: string
+  /** The ID of its message. Missing in alerts of earlier releases. */
+  readonly message?: string
   readonly severity: Severity
   readonly summary: string
   /** What was found, such as the error of a call, in at most 300 characters. Missing in alerts of earlier releases. */
@@ -125,6 +136,7 @@ export const alertAfter = (
   { cluster, profile, url }: AlertSubject,
   state: Pick<Alert, 'status' | 'change' | 'severity' | 'problem'>,
   content: AlertContent,
+  times?: IncidentTimes,
 ): Alert => ({
   id: `${last.incident}-${last.revision + 1}`,
   incident: last.incident,
@@ -136,6 +148,32 @@ export const alertAfter = (
   ...content,
   problem: state.problem ?? last.problem ?? last.answer ?? content.answer,
   since: last.since,
-  durationSeconds: Math.max(Math.round((Date.parse(content.changedAt) - Date.parse(last.since)) / 1_000), 0),
+  ...describeTimes(last.since, content.changedAt, times),
   link: url + incidentPath(last.incident),
 })
+
+const describeTimes = (
+  since: string,
+  now: string,
+  times: IncidentTimes | undefined,
+): Pick<Alert, 'endedAt' | 'problems' | 'durationSeconds'> => {
+  const ms =
+    times === undefined ? Date.parse(now) - Date.parse(since) : measureDuration(times, since, Date.parse(now))
+  const endedAt = times && findEnd(times)
+  return {
+    ...(endedAt != null && { endedAt }),
+    ...(times && { problems: times.problems }),
+    durationSeconds: Math.max(Math.round(ms / 1_000), 0),
+  }
+}
+
+/** `2 min 46 s`, or `at most 3 h` if no check was made for a long time before the one that showed the end. */
+export const describeDuration = ({
+  durationSeconds,
+  endedAt,
+  problems = [],
+}: Pick<Alert, 'durationSeconds' | 'endedAt' | 'problems'>): string => {
+  const last = problems.filter(({ until }) => until === endedAt)
+  const isUpperBound = last.length > 0 && last.every(isEndUncertain)
+  return `${isUpperBound ? 'at most ' : ''}${elapsedToSecond(durationSeconds * 1_000)}`
+}

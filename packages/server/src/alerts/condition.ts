@@ -133,7 +133,8 @@ export const whyOverlooked = (
   return [...outages, ...problems].every((key) => wasChecked(key, report)) ? null : 'unread'
 }
 
-const wasChecked = (problem: string, { checks, scope }: Report): boolean => {
+/** Whether a run could have shown the problem or the outage with this key. */
+export const wasChecked = (problem: string, { checks, scope }: Report): boolean => {
   if (isServiceOutage(problem)) return hasReadCalls({ scope })
   const [id = ''] = problem.split(' ')
   const outcomes = checks.filter((check) => check.id === id).map(({ outcome }) => outcome)
@@ -153,3 +154,13 @@ export const failsByChange = (report: Report): boolean =>
     // After a clock was set back, the earlier run has the later time.
     evidence.some(({ readAt }) => readAt < report.run.startedAt || readAt > report.run.endedAt),
   )
+
+/** The condition of a cluster about which nothing is known. */
+export const unknownCondition = (severity: Severity): AlertCondition => ({
+  severity,
+  isBlind: true,
+  affectsCalls: false,
+  stoppedPartitions: 0,
+  outages: [],
+  problems: [],
+})

@@ -36,6 +36,8 @@ export const alertContentOf = (
   const error = report.cluster.lifecycle.state === 'no-contact' ? report.errors[0] : undefined
   const sentences = [namedHeadline(cluster, report).effect]
   if (error !== undefined) sentences.push(`${error.message} (${error.code}).`)
+  const unconfirmed = describeUnconfirmed(report)
+  if (unconfirmed?.error !== undefined) sentences.push(`Error: ${shorten(unconfirmed.error)}`)
   if (added.length > maxNew)
     sentences.push(`The report has ${counted(added.length - maxNew, 'more new finding')}.`)
   const steps = [
@@ -52,19 +54,40 @@ export const alertContentOf = (
     effect: sentences.join(' '),
     findings: findings
       .slice(0, Math.min(Math.max(added.length, maxListed), maxNew))
-      .map(({ check, severity, summary, details, actions }, index) => ({
+      .map(({ check, message, severity, summary, details, actions }, index) => ({
         check,
+        message,
         severity,
         summary,
-        details: details.length > maxDetails ? `${details.slice(0, maxDetails).toWellFormed()}…` : details,
+        details: shorten(details),
         fix: describeFirstFix(actions),
         isNew: index < added.length,
       })),
     waivers,
-    fix: report.gate.passed ? null : describeFirstFix(steps),
+    fix: report.gate.passed
+      ? null
+      : ((added.length === 0 ? unconfirmed?.fix : undefined) ?? describeFirstFix(steps)),
     changedAt: report.run.endedAt,
     checkedAt: report.run.endedAt,
     run: report.run.id,
+  }
+}
+
+const shorten = (text: string): string =>
+  text.length > maxDetails ? `${text.slice(0, maxDetails).toWellFormed()}…` : text
+
+/** The error and the first step for an outage that is too young to have a finding. */
+const describeUnconfirmed = (
+  report: Report,
+): { readonly error: string | undefined; readonly fix: string } | null => {
+  const { service, handler } = outagesInReport(report).find(({ isUnconfirmed }) => isUnconfirmed) ?? {}
+  if (service === undefined) return null
+  const calls = report.cluster.services?.traffic?.handlers.find(
+    (one) => one.service === service && one.handler === handler,
+  )
+  return {
+    error: calls?.errors[0]?.text,
+    fix: `To see its calls, run \`restate-preflight calls ${service}/${handler}\`.`,
   }
 }
 

@@ -5,7 +5,8 @@ import { failing, reportOf } from '../../test/reports.ts'
 import { workplace } from '../../test/serving.ts'
 import type { Alert } from './alert.ts'
 import { deliver } from './delivery.ts'
-import { afterRun, noIncidents } from './incidents.ts'
+import { afterRun } from './incidents.ts'
+import { noIncidents } from './state.ts'
 import { alertBodyOf } from './message.ts'
 import { joinedOutbox, memoryOutbox, type Outbox, storedOutbox } from './outbox.ts'
 import { receiversOf, wants } from './receivers.ts'
@@ -234,7 +235,7 @@ it('formats messages for Slack, in which names stay text', () => {
       'Calls to their keys wait.',
       '\u2022 n3 (N3) does not answer',
       'Fix: Start [it] (x).',
-      'Runbook: http://preflight/checks/test/alive?cluster=shop',
+      'Runbook: http://preflight/checks/test/alive?cluster=shop&amp;message=silent',
       `critical \u00b7 profile default \u00b7 duration 5 min \u00b7 http://preflight/incidents/${alert.incident}`,
     ].join('\n'),
   })

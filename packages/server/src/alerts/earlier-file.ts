@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs'
 import { refuseUnknownVersion } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { alertAfter } from './alert.ts'
-import { alertConditionOf, waivedProblems } from './condition.ts'
+import { alertConditionOf, unknownCondition, waivedProblems } from './condition.ts'
 import { alertContentOf } from './content.ts'
-import { type AlertState, noIncidents, stableId, unknownCondition, type Watched } from './incidents.ts'
+import { type AlertState, noIncidents, stableId, type Watched } from './state.ts'
 
 /** What earlier releases kept in a file next to the history: by the ID of a webhook, the last state of each cluster that it has received. */
 export type EarlierAlerts = Readonly<Record<string, Readonly<Record<string, unknown>> | null>>

@@ -3,7 +3,8 @@ import type { Report } from '@restate-preflight/engine'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { reportOf } from '../../test/reports.ts'
-import { afterRun, noIncidents } from './incidents.ts'
+import { afterRun } from './incidents.ts'
+import { noIncidents } from './state.ts'
 import { alertBodyOf } from './message.ts'
 
 const finding = (name: string, severity: Severity, warnsEarly?: true) =>

@@ -4,7 +4,9 @@ import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { failing, reportOf, waiverOf } from '../../test/reports.ts'
 import type { Alert } from './alert.ts'
-import { afterRun, alertStateIn, noIncidents, onlyProfiles, type Watched, whenOutdated } from './incidents.ts'
+import { afterRun } from './incidents.ts'
+import { alertStateIn, noIncidents, type Watched } from './state.ts'
+import { onlyProfiles, whenOutdated } from './without-run.ts'
 import { alertBodyOf } from './message.ts'
 
 const shop: Watched = {
@@ -75,7 +77,21 @@ describe('an incident', () => {
       [['N5'], ['N5'], ['N5', 'N4'], ['N5']],
       '- opened - -',
     ],
-    ['is neither worse nor better with another node', [['N5'], ['N5'], ['N4'], ['N4']], '- opened - changed'],
+    [
+      'ends if another node takes the place of its own',
+      [['N5'], ['N5'], ['N4'], ['N4']],
+      '- opened resolved opened',
+    ],
+    [
+      'is neither worse nor better if only one of its nodes is replaced',
+      [
+        ['N5', 'N4'],
+        ['N5', 'N4'],
+        ['N5', 'N3'],
+        ['N5', 'N3'],
+      ],
+      '- opened - changed',
+    ],
   ])('%s', async (_, rounds, expected) => {
     expect((await play(...rounds.map((nodes) => seen(down(...nodes))))).changes).toBe(expected)
   })

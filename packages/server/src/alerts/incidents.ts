@@ -1,15 +1,7 @@
-import { createHash } from 'node:crypto'
-import type { ErrorRecord, Finding, Severity } from '@restate-preflight/core'
-import { secondOf, worstSeverity } from '@restate-preflight/core/host'
-import type { Report } from '@restate-preflight/engine'
-import {
-  type Alert,
-  alertAfter,
-  type AlertChange,
-  type AlertContent,
-  type AlertSubject,
-  dashboardOf,
-} from './alert.ts'
+import { outageKey, outagesInReport, type Report } from '@restate-preflight/engine'
+import type { Problem, ProblemRecord } from '@restate-preflight/history'
+import type { AlertChange } from './alert.ts'
+import { announce, impliedSchedules } from './announce.ts'
 import {
   changeBetween,
   compareImpact,
@@ -20,81 +12,103 @@ import {
   waivedProblems,
   whyOverlooked,
 } from './condition.ts'
-import { alertContentOf, contentWithoutRun } from './content.ts'
+import { alertContentOf } from './content.ts'
 import { earlyWarnings, gateOnWarnings } from './early-warnings.ts'
+import {
+  followProblems,
+  listShownProblems,
+  noTimes,
+  restoreTimes,
+  updateFromRecord,
+} from './incident-times.ts'
 import { isLull, type RecentOutage, trackOutages } from './relapses.ts'
 import { keysOf, shareOf, withHiddenProblems } from './share.ts'
+import {
+  type AlertState,
+  type Incident,
+  incidentOf,
+  scheduleOf,
+  type Suspicion,
+  type Transition,
+  type Watched,
+} from './state.ts'
 import { withUnrecovered } from './unrecovered.ts'
+import {
+  areServicesApart,
+  areServicesHidden,
+  hasClusterProblem,
+  isUnrelated,
+  selectPart,
+  servicesSchedule,
+  setServicesAside,
+} from './unrelated.ts'
+import { onlyProfiles } from './without-run.ts'
 
-/** What is remembered about a cluster between its checks. It is stored as JSON. */
-export interface AlertState {
-  readonly version: 1
-  /** The end of the last check of the first schedule. */
-  readonly checkedAt: string | null
-  /** At most one for each schedule. */
-  readonly incidents: readonly Incident[]
-  /** Conditions that only one check has shown so far. */
-  readonly suspicions: readonly Suspicion[]
-  /** Missing if there are none. */
-  readonly recent?: readonly RecentOutage[] | undefined
+/** A run, of which each schedule judges a part. */
+interface Run {
+  readonly whole: Report
+  readonly record: ProblemRecord
+  /** The recent outages before it. */
+  readonly recent: readonly RecentOutage[]
 }
 
-/** A problem that has been reported, and has not ended. */
-export interface Incident {
-  readonly last: Alert
-  /** The profile that continues it. Default: the one that has opened it. */
-  readonly schedule?: string
-  /** Null while waivers cover all problems. */
-  readonly condition: AlertCondition | null
-  /** Its problems that a waiver covers. */
-  readonly waived: readonly string[]
-  /** The highest severity so far. A receiver that was told about an incident also learns how it ends. */
-  readonly peak: Severity
-}
+const noRecord: ProblemRecord = { problems: [], previousRunAt: null }
 
-interface Suspicion {
-  readonly profile: string
-  readonly since: string
-  readonly condition: AlertCondition
-}
-
-/** The next state of a cluster, and the alerts about the difference. */
-export interface Transition {
-  readonly state: AlertState
-  readonly alerts: readonly Pick<Incident, 'last' | 'peak'>[]
-}
-
-/** A schedule of a cluster. */
-export interface Watched extends AlertSubject {
-  /** The profiles of all schedules of the cluster. The first one is the most frequent. */
-  readonly profiles: readonly string[]
-  /** Whether a finding fails the first schedule. Null unless that schedule runs again within minutes. */
-  readonly failsSoon: ((finding: Finding) => boolean) | null
-}
-
-export const noIncidents: AlertState = { version: 1, checkedAt: null, incidents: [], suspicions: [] }
-
-/** Null if the value is not a state of this version. */
-export const alertStateIn = (stored: unknown): AlertState | null => {
-  const state = stored as Partial<AlertState> | null | undefined
-  const isValid = state?.version === 1 && Array.isArray(state.incidents) && Array.isArray(state.suspicions)
-  return isValid ? (state as AlertState) : null
-}
-
-/** Decides what a check changes. The same input gives the same alerts with the same IDs. */
-export const afterRun = (before: AlertState, watched: Watched, report: Report): Transition => {
-  if (watched.profile !== watched.profiles[0]) return judged(before, watched, report)
-  const profiles = [...watched.profiles, earlyWarnings]
-  const next = judged(takenOver(before, { ...watched, profiles }, report), watched, report)
+/** Decides what a check changes. The same input gives the same alerts with the same IDs. `record` is missing if the run could not be recorded. */
+export const afterRun = (
+  stored: AlertState,
+  watched: Watched,
+  report: Report,
+  record = noRecord,
+): Transition => {
+  const before = {
+    ...stored,
+    incidents: stored.incidents.map((incident) => updateIncident(incident, record)),
+  }
+  const run = { whole: report, record, recent: before.recent ?? [] }
+  if (watched.profile !== watched.profiles[0]) return judged(before, watched, report, run)
+  const profiles = [...watched.profiles, ...impliedSchedules]
+  const recent = trackOutages(run.recent, alertConditionOf(report), report)
+  const checked = {
+    ...before,
+    checkedAt: report.run.endedAt,
+    recent: recent.length === 0 ? undefined : recent,
+  }
+  const next = judgeParts(takenOver(checked, { ...watched, profiles }, report), watched, run)
   // Only now is it known that this schedule does not continue the incidents of removed ones.
   const closed = onlyProfiles(next.state, profiles, report.run.endedAt)
   const warnings = gateOnWarnings(report)
-  const warned =
-    warnings && judged(closed.state, { ...watched, profile: earlyWarnings }, warnings, report.verdict)
+  const warned = warnings && judged(closed.state, { ...watched, profile: earlyWarnings }, warnings, run)
   return {
     state: (warned ?? closed).state,
     alerts: [...closed.alerts, ...next.alerts, ...(warned?.alerts ?? [])],
   }
+}
+
+/** An outage can grow without an alert. The title of its incident then grows with it. */
+const updateIncident = (incident: Incident, record: ProblemRecord): Incident => {
+  const { last, condition } = incident
+  const before = incident.times ?? (condition === null ? noTimes : restoreTimes(condition, last, record))
+  const times = updateFromRecord(before, record)
+  let problem = last.problem ?? last.answer
+  for (const [index, { title }] of before.problems.entries())
+    problem = problem.replace(title, () => times.problems[index]?.title ?? title)
+  return { ...incident, last: { ...last, problem }, times }
+}
+
+/** Judges a run of the first schedule, with its services apart if their problems have an incident of their own. */
+const judgeParts = (before: AlertState, watched: Watched, run: Run): Transition => {
+  const { whole } = run
+  const state = hasClusterProblem(whole) ? setServicesAside(before, watched.profile) : before
+  if (!areServicesApart(state, watched.profile, whole)) {
+    const suspicions = state.suspicions.filter(({ profile }) => profile !== servicesSchedule)
+    return judged({ ...state, suspicions }, watched, whole, run)
+  }
+  const ofCluster = judged(state, watched, selectPart(whole, 'cluster'), run)
+  if (areServicesHidden(whole)) return ofCluster
+  const services = { ...watched, profile: servicesSchedule }
+  const ofServices = judged(ofCluster.state, services, selectPart(whole, 'services'), run)
+  return { state: ofServices.state, alerts: [...ofCluster.alerts, ...ofServices.alerts] }
 }
 
 /**
@@ -110,6 +124,7 @@ const takenOver = (
   if (now === null || incidentOf(state, profile) !== undefined) return state
   const isSeen = (key: string) => now.problems.includes(key)
   const taken = state.incidents.find((incident) => {
+    if (scheduleOf(incident) === servicesSchedule) return false
     const { problems = [], affectsCalls = false, isBlind = false } = incident.condition ?? {}
     const isScheduled = profiles.includes(scheduleOf(incident))
     if ((affectsCalls || isBlind) && (failsSoon !== null || !isScheduled)) return true
@@ -120,14 +135,10 @@ const takenOver = (
   return { ...state, incidents }
 }
 
-const judged = (
-  before: AlertState,
-  watched: Watched,
-  report: Report,
-  verdict = report.verdict,
-): Transition => {
+const judged = (before: AlertState, watched: Watched, report: Report, run: Run): Transition => {
   const { profile } = watched
-  const isFirst = profile === watched.profiles[0]
+  const { whole, record } = run
+  const isFirst = profile === watched.profiles[0] || profile === servicesSchedule
   const incident = incidentOf(before, profile)
   const suspicion = before.suspicions.find((one) => one.profile === profile)
   const open = incident?.condition ?? null
@@ -135,20 +146,50 @@ const judged = (
   const share = shareOf(report, { own: open, others, failsSoon: isFirst ? null : watched.failsSoon })
   const condition = isFirst ? share.condition : withHiddenProblems(share.condition, open, report)
   const known = [...(open?.problems ?? []), ...(incident?.waived ?? [])]
-  const recent = isFirst ? trackOutages(before.recent ?? [], condition, report) : (before.recent ?? [])
+  const waived = waivedProblems(report).filter((key) => known.includes(key))
+  const reportedProblems = open === null ? [] : listShownProblems(open, report, record)
+  const times = followProblems(incident?.times ?? noTimes, reportedProblems, whole)
   const state = {
     ...before,
-    checkedAt: isFirst ? report.run.endedAt : before.checkedAt,
-    suspicions: before.suspicions.filter((one) => one.profile !== profile),
-    recent: recent.length === 0 ? undefined : recent,
+    incidents: before.incidents.map((one) => (one === incident ? { ...one, times } : one)),
+    suspicions: before.suspicions.filter((one) => one !== suspicion),
   }
-  const waived = waivedProblems(report).filter((key) => known.includes(key))
+  const send = (change: AlertChange, next: AlertCondition | null, shown: readonly Problem[]): Transition => {
+    const told = open === null ? others : [open, ...others]
+    // The end of one incident must not say that a cluster with another one works.
+    const described = next !== null || profile === earlyWarnings ? share.report : whole
+    const news = alertContentOf(watched.cluster, described, waived, {
+      keys: next === null || share.condition === null ? problemsIn(described.findings) : told.flatMap(keysOf),
+      stoppedPartitions: Math.max(0, ...told.map(({ stoppedPartitions }) => stoppedPartitions)),
+    })
+    const content = withUnrecovered(news, described, { ...watched, reported: open, recent: run.recent })
+    return announce(state, watched, {
+      change,
+      condition: next,
+      waived,
+      content: { ...content, fix: next === null ? null : content.fix, verdict: whole.verdict },
+      times: followProblems(times, [...reportedProblems, ...shown], whole),
+    })
+  }
+
   const change = changeOf(incident, condition, waived, report)
-  if (change === null || (isFirst && change !== 'waived' && open !== null && isLull(open, condition, recent)))
-    return { state, alerts: [] }
-  const since = suspicion?.since ?? report.run.endedAt
+  const isHeld =
+    isFirst && change !== 'waived' && open !== null && isLull(open, condition, state.recent ?? [])
+  if (change === null || isHeld) return { state, alerts: [] }
+  if (
+    incident !== undefined &&
+    condition !== null &&
+    isUnrelated(incident, condition, report, suspicion !== undefined)
+  ) {
+    // The receivers already have the end of a waived incident.
+    const alerts = open === null ? [] : send('resolved', null, []).alerts
+    const incidents = before.incidents.filter((one) => one !== incident)
+    const next = judged({ ...before, incidents }, watched, report, run)
+    return { state: next.state, alerts: [...alerts, ...next.alerts] }
+  }
+  const problems = condition === null ? [] : listShownProblems(condition, report, record, suspicion?.problems)
   const suspected = (kept: AlertCondition): Transition => ({
-    state: { ...state, suspicions: [...state.suspicions, { profile, since, condition: kept }] },
+    state: { ...state, suspicions: [...state.suspicions, { profile, problems, condition: kept }] },
     alerts: [],
   })
   const checksAgainSoon = (isFirst || profile === earlyWarnings) && watched.failsSoon !== null
@@ -159,114 +200,8 @@ const judged = (
   )
     return suspected(condition)
   if (open !== null && staysOpen(open, { change, condition, suspicion, report })) return suspected(open)
-  const told = open === null ? others : [open, ...others]
-  const news = alertContentOf(watched.cluster, share.report, waived, {
-    keys: share.condition === null ? problemsIn(report.findings) : told.flatMap(keysOf),
-    stoppedPartitions: Math.max(0, ...told.map(({ stoppedPartitions }) => stoppedPartitions)),
-  })
-  const content = withUnrecovered(news, report, { ...watched, reported: open, recent: before.recent ?? [] })
-  const fix = condition === null ? null : content.fix
-  return reported(state, watched, { change, condition, waived, content: { ...content, fix, verdict }, since })
+  return send(change, condition, problems)
 }
-
-/** Reports that a check has ended with an error instead of a report. For a frequent schedule, `whenOutdated` does that. */
-export const whenFailed = (
-  state: AlertState,
-  watched: Watched,
-  error: ErrorRecord,
-  now: string,
-): Transition => {
-  const incident = incidentOf(state, watched.profile)
-  const open = incident?.condition ?? { ...unknownCondition('high'), isBlind: false }
-  const isFrequent = watched.profile === watched.profiles[0] && watched.failsSoon !== null
-  if (isFrequent || open.problems.includes(`error ${watched.profile}`)) return { state, alerts: [] }
-  const text = {
-    answer: `${watched.cluster}: the check with the profile ${watched.profile} could not run`,
-    effect: `${error.code} ${error.message}`,
-    fix: `Run \`restate-preflight explain ${error.code}\`, and read the log of \`serve\`.`,
-  }
-  return reported(state, watched, {
-    change: incident === undefined ? 'opened' : 'worse',
-    condition: { ...open, problems: [...open.problems, `error ${watched.profile}`] },
-    waived: incident?.waived ?? [],
-    content: contentWithoutRun(text, now),
-    since: now,
-  })
-}
-
-/** Reports that no check has ended since `checkedAt`, unless another process has recorded one within `maxAgeMs`. */
-export const whenOutdated = (
-  state: AlertState,
-  watched: Watched,
-  {
-    checkedAt,
-    now,
-    maxAgeMs,
-  }: { readonly checkedAt: string; readonly now: string; readonly maxAgeMs: number },
-): Transition => {
-  const incident = incidentOf(state, watched.profile)
-  const isReported = incident?.condition?.isBlind === true && incident.last.run === null
-  const isChecked =
-    state.checkedAt !== checkedAt && Math.abs(Date.parse(now) - Date.parse(state.checkedAt ?? '')) <= maxAgeMs
-  if (isReported || isChecked) return { state, alerts: [] }
-  const text = {
-    answer: `${watched.cluster}: not checked since ${secondOf(checkedAt)}`,
-    effect: 'Nothing is known about the cluster.',
-    fix: 'Read the log of `serve` to find out why its checks do not end.',
-  }
-  return reported(state, watched, {
-    change: incident === undefined ? 'opened' : 'worse',
-    condition: unknownCondition(worstSeverity(['high', incident?.condition?.severity ?? 'high']) ?? 'high'),
-    waived: incident?.waived ?? [],
-    content: contentWithoutRun(text, now, checkedAt),
-    since: checkedAt,
-  })
-}
-
-/** Closes the incidents of all other schedules, because nothing would ever end them. */
-export const onlyProfiles = (state: AlertState, profiles: readonly string[], now: string): Transition => {
-  const [kept, closed] = [true, false].map((isKept) =>
-    state.incidents.filter((incident) => profiles.includes(scheduleOf(incident)) === isKept),
-  )
-  return {
-    state: {
-      ...state,
-      incidents: kept ?? [],
-      suspicions: state.suspicions.filter(({ profile }) => profiles.includes(profile)),
-    },
-    alerts: (closed ?? []).map((incident) => {
-      const { last, peak } = incident
-      const text = {
-        answer: `${last.cluster} is no longer checked with the profile ${scheduleOf(incident) === earlyWarnings ? last.profile : scheduleOf(incident)}`,
-        effect: 'It is unknown whether the problem has ended.',
-        fix: null,
-      }
-      const end = { status: 'resolved', change: 'unwatched', severity: last.severity } as const
-      const subject = { ...last, url: dashboardOf(last) }
-      return { last: alertAfter(last, subject, end, contentWithoutRun(text, now, last.checkedAt)), peak }
-    }),
-  }
-}
-
-/** The condition of a cluster about which nothing is known. */
-export const unknownCondition = (severity: Severity): AlertCondition => ({
-  severity,
-  isBlind: true,
-  affectsCalls: false,
-  stoppedPartitions: 0,
-  outages: [],
-  problems: [],
-})
-
-/** An ID that depends only on what it identifies. */
-export const stableId = (...parts: readonly string[]): string =>
-  createHash('sha256').update(parts.join('\n')).digest('hex').slice(0, 16)
-
-const incidentOf = ({ incidents }: AlertState, profile: string): Incident | undefined =>
-  incidents.find((incident) => scheduleOf(incident) === profile)
-
-/** The profile whose checks continue an incident. */
-export const scheduleOf = ({ schedule, last }: Incident): string => schedule ?? last.profile
 
 /** What other schedules report, and what the most frequent one is about to. */
 const conditionsOfOthers = (
@@ -307,6 +242,11 @@ const needsSecondCheck = ({ change, condition, incident, suspicion, report }: Si
     return false
   // If only one address is known, its node may be the one that restarts.
   if (condition.isBlind) return report.run.addresses.length === 1
+  const added = outagesInReport(report).filter(
+    (outage) => before?.outages?.includes(outageKey(outage)) !== true,
+  )
+  // Such an outage can still be a short one that does not count. It has neither its error nor its advice yet.
+  if (added.length > 0 && added.every(({ isUnconfirmed }) => isUnconfirmed)) return true
   return before === null ? !condition.affectsCalls : compareImpact(condition, before) === 0
 }
 
@@ -324,48 +264,4 @@ const staysOpen = (
   if (why === null || change === 'worse') return false
   const hasNews = condition !== null && keysOf(condition).some((key) => !keysOf(open).includes(key))
   return !hasNews && (why === 'unread' || suspicion === undefined)
-}
-
-interface News extends Pick<Incident, 'condition' | 'waived'> {
-  readonly change: AlertChange
-  readonly content: AlertContent
-  /** The start of the incident, if it is new. */
-  readonly since: string
-}
-
-const reported = (state: AlertState, watched: Watched, news: News): Transition => {
-  const { change, condition, waived, content, since } = news
-  const incident = incidentOf(state, watched.profile)
-  const severity = condition?.severity ?? incident?.last.severity ?? 'medium'
-  const peak = worstSeverity([severity, incident?.peak ?? severity]) ?? severity
-  const isWorst = severity === peak && (change === 'worse' || change === 'changed')
-  const [profile = ''] = watched.profile === earlyWarnings ? watched.profiles : [watched.profile]
-  const last = alertAfter(
-    incident?.last ?? {
-      incident: stableId(watched.cluster, watched.profile, content.run ?? since),
-      revision: 0,
-      since,
-      severity: null,
-    },
-    // The profile is a label in Alertmanager, so it never changes.
-    { ...watched, profile: incident?.last.profile ?? profile },
-    {
-      status: condition === null ? 'resolved' : 'firing',
-      change,
-      severity,
-      ...(isWorst && { problem: content.answer }),
-    },
-    content,
-  )
-  const others = state.incidents.filter((one) => one !== incident)
-  return {
-    state: {
-      ...state,
-      incidents:
-        change === 'resolved'
-          ? others
-          : [...others, { last, schedule: watched.profile, condition, waived, peak }],
-    },
-    alerts: [{ last, peak }],
-  }
 }

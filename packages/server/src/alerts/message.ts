@@ -1,9 +1,9 @@
 import { waiverText } from '@restate-preflight/reporters'
 import type { Severity } from '@restate-preflight/core'
-import { type AlertFormat, elapsedToSecond, hourMs, instantOf } from '@restate-preflight/core/host'
+import { type AlertFormat, hourMs, instantOf, secondOf } from '@restate-preflight/core/host'
 import { printable } from '@restate-preflight/reporters/formats'
 import { runbookPath } from '../paths.ts'
-import { type Alert, changeWordOf, dashboardOf, titleOf } from './alert.ts'
+import { type Alert, changeWordOf, dashboardOf, describeDuration, titleOf } from './alert.ts'
 
 /** The body of a message with one or more alerts, the oldest first. `now` is the time by the clock of the receiver. */
 export const alertBodyOf = (alerts: readonly Alert[], format: AlertFormat, now: number): string =>
@@ -31,14 +31,15 @@ const formats: Readonly<Record<AlertFormat, (alerts: readonly Alert[], now: numb
 }
 
 const slackText = (alert: Alert): string => {
-  const { fix, profile, severity, durationSeconds, link } = alert
+  const { fix, profile, severity, endedAt, changedAt, link } = alert
+  const end = endedAt === undefined || endedAt === changedAt ? '' : `, ended ${secondOf(endedAt)}`
   const lines = [
     `*${changeWordOf(alert)}: ${titleOf(alert)}*`,
     ...stateOf(alert),
     ...details(alert).map((line) => `\u2022 ${line}`),
     ...(fix === null ? [] : [`Fix: ${fix}`]),
     ...runbookOf(alert),
-    `${severity} \u00b7 profile ${profile} \u00b7 duration ${elapsedToSecond(durationSeconds * 1_000)} \u00b7 ${link}`,
+    `${severity} \u00b7 profile ${profile} \u00b7 duration ${describeDuration(alert)}${end} \u00b7 ${link}`,
   ]
   // https://docs.slack.dev/messaging/formatting-message-text#escaping
   const escaped = lines.join('\n').replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;')
@@ -91,7 +92,8 @@ const marginMs = 5_000
  * own, which ends the one before.
  */
 const postableAlerts = (alert: Alert, now: number): readonly object[] => {
-  const { cluster, profile, incident, revision, previousSeverity, since, changedAt } = alert
+  const { cluster, profile, incident, revision, previousSeverity, since } = alert
+  const changedAt = (alert.status === 'resolved' ? alert.endedAt : undefined) ?? alert.changedAt
   const past = instantOf(now - marginMs)
   const postable = (number: number, severity: Severity, endsAt: string) => ({
     labels: {

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { hostname } from 'node:os'
 import { type Alert, alertAfter } from './alert.ts'
 import { contentWithoutRun } from './content.ts'
-import { stableId } from './incidents.ts'
+import { stableId } from './state.ts'
 
 /** The alert about the database that several processes share: that it is not available, or after `last`, that it is back. */
 export const databaseAlert = (

@@ -1,7 +1,7 @@
 import type { Webhook } from '@restate-preflight/config'
 import type { Severity } from '@restate-preflight/core'
 import { compareSeverity } from '@restate-preflight/core/host'
-import { stableId } from './incidents.ts'
+import { stableId } from './state.ts'
 
 /** A webhook with the names under which it is stored and shown. Its URL often contains a secret. */
 export interface Receiver extends Webhook {

@@ -31,7 +31,12 @@ export const trackOutages = (
   const now = report.run.endedAt
   const wasSeen = hasReadCalls(report)
   const recent = before.filter(({ seenAt }) => Math.abs(Date.parse(now) - Date.parse(seenAt)) < quietMs)
-  const current = condition?.outages?.filter(isServiceOutage) ?? []
+  const unconfirmed = outagesInReport(report)
+    .filter(({ isUnconfirmed }) => isUnconfirmed)
+    .map(outageKey)
+  const current = (condition?.outages ?? [])
+    .filter(isServiceOutage)
+    .filter((key) => !unconfirmed.includes(key) || recent.some((one) => one.key === key))
   return [
     ...recent
       .filter(({ key }) => !current.includes(key))
@@ -62,15 +67,14 @@ export const isLull = (
   )
 }
 
-/** When the reported outages were last seen, and until when their incident stays open. Null unless all of them have relapsed, and are gone for now. */
-export const findLull = (
+/** Until when an incident stays open. Null unless all of its outages have relapsed, and are gone for now. */
+export const findEndOfHold = (
   { outages = [] }: AlertCondition,
   recent: readonly RecentOutage[],
-): { readonly seenAt: string; readonly until: string } | null => {
+): string | null => {
   const gone = recent.filter(
     ({ key, hasEnded, hasRelapsed }) => outages.includes(key) && hasEnded && hasRelapsed,
   )
   if (gone.length === 0 || gone.length < outages.length) return null
-  const lastSeen = Math.max(...gone.map(({ seenAt }) => Date.parse(seenAt)))
-  return { seenAt: instantOf(lastSeen), until: instantOf(lastSeen + quietMs) }
+  return instantOf(Math.max(...gone.map(({ seenAt }) => Date.parse(seenAt))) + quietMs)
 }

@@ -5,7 +5,8 @@ import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { reportOf } from '../../test/reports.ts'
 import type { Alert } from './alert.ts'
-import { afterRun, alertStateIn, noIncidents } from './incidents.ts'
+import { afterRun } from './incidents.ts'
+import { alertStateIn, noIncidents } from './state.ts'
 import { alertBodyOf } from './message.ts'
 
 /** `Leader` and `Handler` are outages, and `Follower` is a node whose loss stops nothing. */

@@ -1,6 +1,7 @@
 import type { Finding } from '@restate-preflight/core'
 import { worstSeverity } from '@restate-preflight/core/host'
 import { outageKey, outagesInReport, type Report } from '@restate-preflight/engine'
+import { noContactKey } from '@restate-preflight/history'
 import { withoutOutages } from '../open-problems.ts'
 import { type AlertCondition, alertConditionOf, failingFindings, problemsIn } from './condition.ts'
 
@@ -73,11 +74,9 @@ export const withHiddenProblems = (
 export const keysOf = ({ problems, outages = [], isBlind }: AlertCondition): readonly string[] => [
   ...problems,
   ...outages,
-  ...(isBlind ? [blindKey] : []),
+  ...(isBlind ? [noContactKey] : []),
 ]
 
 /** The keys of what does not work. */
 export const outageKeysIn = (report: Report, outages = outagesInReport(report)): readonly string[] =>
-  report.cluster.lifecycle.state === 'no-contact' ? [blindKey] : outages.map(outageKey)
-
-const blindKey = 'no-contact'
+  report.cluster.lifecycle.state === 'no-contact' ? [noContactKey] : outages.map(outageKey)

@@ -1,8 +1,9 @@
 import type { Report } from '@restate-preflight/engine'
 import { type Call, readAt } from '@restate-preflight/testkit/traffic'
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { failing, reportOf } from '../../test/reports.ts'
-import { afterRun, alertStateIn, noIncidents } from './incidents.ts'
+import { afterRun } from './incidents.ts'
+import { alertStateIn, noIncidents } from './state.ts'
 import { alertBodyOf } from './message.ts'
 
 const hour = 3_600
@@ -73,4 +74,35 @@ it('sends nothing while the calls cannot be read, and counts no relapse', async 
     return next.alerts.map(({ last }) => last.change).join() || '-'
   })
   expect(changes.join(' ')).toBe('opened - - - - - resolved')
+})
+
+describe('an outage that began seconds before the end of a check', () => {
+  const failingSince = async (seconds: number): Promise<Report> => {
+    const failed = Array.from({ length: 4 * seconds }, (_, index) => ({
+      at: hour - seconds + index / 4,
+      takes: 0.01,
+      error: 'TypeError: no cart',
+    }))
+    return reportAt([...calls(-1, 0.99, 0.01), ...failed], 1)
+  }
+
+  it('waits for the next check, if that is soon', async () => {
+    const soon = { ...watched, failsSoon: () => true }
+    const { state, alerts } = afterRun(noIncidents, soon, await failingSince(4))
+    expect(alerts).toEqual([])
+    expect(afterRun(state, soon, await failingSince(20)).alerts).toMatchObject([
+      { last: { severity: 'critical' } },
+    ])
+  })
+
+  it('is otherwise sent with its error and a step', async () => {
+    expect(afterRun(noIncidents, watched, await failingSince(4)).alerts).toMatchObject([
+      {
+        last: {
+          effect: expect.stringContaining('TypeError: no cart'),
+          fix: expect.stringContaining('restate-preflight calls '),
+        },
+      },
+    ])
+  })
 })

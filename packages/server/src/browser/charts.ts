@@ -16,8 +16,11 @@ const compact = new Intl.NumberFormat('en-US', { notation: 'compact' })
 interface ChartAxis {
   readonly range?: [from: number, until: number]
   readonly marks?: readonly Mark[]
+  readonly outages?: readonly Band[]
   readonly highest?: number
 }
+
+type Band = readonly [since: number, until: number]
 
 type Mark = readonly [at: number, text: string]
 
@@ -71,6 +74,7 @@ const optionsOf = (
   const {
     range,
     marks = [],
+    outages = [],
     highest: top = Math.max(...values.map(Number)),
   } = JSON.parse(element.dataset['axis'] ?? '{}') as ChartAxis
   const [divisor, suffix] = scaleOf(element.dataset['unit'], top)
@@ -110,6 +114,7 @@ const optionsOf = (
       },
     ],
     hooks: {
+      drawClear: [(chart) => drawOutages(chart, outages, style)],
       draw: [(chart) => drawMarks(chart, marks, style), (chart) => drawZone(chart, style)],
       // Shows the value at the pointer and its time, instead of the latest and the highest one.
       setCursor: [
@@ -143,6 +148,24 @@ const drawZone = ({ ctx }: UPlot, style: CSSStyleDeclaration): void => {
   ctx.textAlign = 'left'
   ctx.textBaseline = 'bottom'
   ctx.fillText('UTC', 0, ctx.canvas.height - 5 * devicePixelRatio)
+  ctx.restore()
+}
+
+/** Each outage is a band behind the line. A short one remains visible in a long time. */
+const drawOutages = (chart: UPlot, outages: readonly Band[], style: CSSStyleDeclaration): void => {
+  const { ctx, bbox } = chart
+  const { min = 0, max = 0 } = chart.scales['x'] ?? {}
+  const bands = new Path2D()
+  for (const [since, until] of outages.filter(([since, until]) => until >= min && since <= max)) {
+    const [left, right] = [
+      chart.valToPos(Math.max(since, min), 'x', true),
+      chart.valToPos(Math.min(until, max), 'x', true),
+    ]
+    bands.rect(left, bbox.top, Math.max(right - left, 2 * devicePixelRatio), bbox.height)
+  }
+  ctx.save()
+  ctx.fillStyle = `color-mix(in srgb, ${style.getPropertyValue('--bad')} 20%, transparent)`
+  ctx.fill(bands)
   ctx.restore()
 }
 

@@ -1,5 +1,5 @@
-/** The text of the filter. It outlasts its field, which is missing while no node answers. */
-let filter = ''
+/** The text of the filter. It outlasts its field, which is missing while no node answers. The entry of the browser's history keeps it for Back. */
+let filter = (history.state as { readonly filter?: string } | null)?.filter ?? ''
 
 /** Shows only the services whose names contain all words of the filter. Returns whether an idle service is among them. */
 export const applyFilter = (): boolean => {
@@ -19,10 +19,16 @@ export const applyFilter = (): boolean => {
   return words.length > 0 && shown.some((row) => row.closest('#idle') !== null)
 }
 
-/** Filters while the user types, and expands the idle services if some of them match. */
-export const watchFilter = (): void =>
-  document.addEventListener('input', ({ target }) => {
-    filter = (target as HTMLInputElement).value
+/** Restores the filter, and filters while the user types. Expands the idle services if some of them match. */
+export const watchFilter = (): void => {
+  const show = (): void => {
     const hasIdle = applyFilter()
     document.querySelector('#idle')?.toggleAttribute('open', hasIdle)
+  }
+  if (filter !== '') show()
+  document.addEventListener('input', ({ target }) => {
+    filter = (target as HTMLInputElement).value
+    show()
+    history.replaceState({ filter }, '')
   })
+}

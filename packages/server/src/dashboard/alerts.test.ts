@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { Alert } from '../alerts/alert.ts'
-import { alertsSection } from './alerts.ts'
+import { alertsPage } from './alerts.ts'
 
 const opened: Partial<Alert> = {
   cluster: 'shop',
@@ -19,7 +19,7 @@ it.each([
   ['n2 (N2) does not answer', 'shop: all calls to Cart fail · n2 (N2) does not answer · critical'],
 ])('adds a finding to an alert only if it is not its answer: %s', (summary, text) => {
   const alert: Partial<Alert> = { ...opened, findings: [{ check: 'test/any', severity: 'high', summary }] }
-  const { markup = '' } = alertsSection({ alerts: [alert as Alert], next: null }) ?? {}
+  const { markup } = alertsPage({ alerts: [alert as Alert], next: null }, undefined).main
   expect(markup.replaceAll(/(<[^>]*>|\s)+/gu, ' ')).toContain(text)
 })
 
@@ -28,5 +28,7 @@ it.each([
   ['resolved', 'resolved', 'good'],
 ] as const)('shows a critical alert that was %s and is %s as %s', (change, status, tone) => {
   const alert: Partial<Alert> = { ...opened, change, status, findings: [] }
-  expect(alertsSection({ alerts: [alert as Alert], next: null })?.markup).toContain(`class="chip ${tone}"`)
+  expect(alertsPage({ alerts: [alert as Alert], next: null }, undefined).main.markup).toContain(
+    `class="chip ${tone}"`,
+  )
 })

@@ -1,6 +1,5 @@
-import { elapsedToSecond } from '@restate-preflight/core/host'
-import { breakable, html, type Markup, printable, section } from '@restate-preflight/reporters/page'
-import { type Alert, changeWordOf, titleOf } from '../alerts/alert.ts'
+import { breakable, html, type Markup, printable } from '@restate-preflight/reporters/page'
+import { type Alert, changeWordOf, describeDuration, titleOf } from '../alerts/alert.ts'
 import { type DashboardPage, type NamedCluster, type StatusTone, wayBack } from './document.ts'
 import { incidentPath } from '../paths.ts'
 import { timeElement } from './time.ts'
@@ -29,10 +28,6 @@ export const alertsPage = (
   }
 }
 
-/** The latest alerts, as a part of another page. */
-export const alertsSection = (list: AlertList, cluster?: string): Markup | null =>
-  list.alerts.length === 0 ? null : section('alerts', 'Alerts', listOf(list, cluster))
-
 const listOf = ({ alerts, next }: AlertList, cluster: string | undefined): Markup => {
   const query = new URLSearchParams({ ...(cluster === undefined ? {} : { cluster }), before: String(next) })
   return html`<ol class="alerts">
@@ -42,7 +37,7 @@ const listOf = ({ alerts, next }: AlertList, cluster: string | undefined): Marku
 }
 
 const rowOf = (alert: Alert): Markup => {
-  const { id, incident, severity, status, revision, durationSeconds, changedAt } = alert
+  const { id, incident, severity, status, revision, changedAt } = alert
   const { findings } = printable(alert)
   const answer = printable(titleOf(alert))
   const causes = findings
@@ -52,7 +47,7 @@ const rowOf = (alert: Alert): Markup => {
   const notes = [
     ...(status === 'firing' ? [...causes, severity] : []),
     ...(status === 'resolved' && alert.unrecovered !== undefined ? [printable(alert.answer)] : []),
-    ...(revision > 1 ? [`after ${elapsedToSecond(durationSeconds * 1_000)}`] : []),
+    ...(revision > 1 ? [`after ${describeDuration(alert)}`] : []),
   ]
   return html`<li id="alert-${id}">
     <span class="faint">${timeElement(changedAt)}</span>

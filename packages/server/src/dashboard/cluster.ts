@@ -23,14 +23,14 @@ import {
   summarize,
   type Summary,
 } from '@restate-preflight/reporters/page'
-import type { Alert } from '../alerts/alert.ts'
+import type { IncidentList } from '../alerts/incident-past.ts'
+import type { IncidentSummary } from '../alerts/incident-summary.ts'
 import type { LiveCluster } from '../live.ts'
 import type { ClusterSummary } from '../summary.ts'
-import type { DashboardTimeline } from '../timeline.ts'
-import { type AlertList, alertsSection } from './alerts.ts'
+import { type DashboardTimeline, listOutageTimes } from '../timeline.ts'
 import { auditsSection, type ShownAudit } from './audits.ts'
 import type { DashboardPage } from './document.ts'
-import { listOpenIncidents } from './incident-links.ts'
+import { incidentsSection } from './incidents.ts'
 import { checkedAt, clusterMarkOf } from './overview.ts'
 import { clusterPath, incidentPath, runbookPath, servicePath, storePath } from '../paths.ts'
 import { restateUiOf } from './restate-ui.ts'
@@ -42,10 +42,8 @@ interface ClusterPage {
   readonly summary: ClusterSummary
   /** Null if no run was recorded. */
   readonly timeline: DashboardTimeline | null
-  /** Null if the history cannot be read. */
-  readonly alerts: AlertList | null
-  /** Enough alerts to link the events to their incidents, the newest first. */
-  readonly earlierAlerts?: readonly Alert[]
+  /** Enough of them to link the events to their incidents; null if the history cannot be read. */
+  readonly incidents: IncidentList | null
   readonly audits?: readonly ShownAudit[]
   /** The time that the timeline shows, for example `24h`. */
   readonly last: string
@@ -56,12 +54,12 @@ export const clusterPage = ({
   cluster,
   summary,
   timeline,
-  alerts,
-  earlierAlerts = [],
+  incidents,
   audits = [],
   last,
 }: ClusterPage): DashboardPage => {
   const { name } = summary
+  const listed = incidents?.incidents ?? []
   const [report, status] = [printable(cluster.report), printable(cluster.status)]
   const mark = clusterMarkOf(summary, report)
   const shown = report && summarize(report, { title: summary.title })
@@ -81,7 +79,7 @@ export const clusterPage = ({
           sizeOf(report.cluster) || null,
           report.findings.length === 0 && report.verdict === 'ok' ? 'no findings' : null,
           checkedAt(summary),
-          ...incidentLinks(listOpenIncidents(earlierAlerts)),
+          ...incidentLinks(listed.filter(({ state }) => state === 'ongoing')),
           html`<a href="${clusterPath(name)}/report">latest report</a>`,
           uiLink(report),
           ...summary.others
@@ -99,6 +97,7 @@ export const clusterPage = ({
         ${services && html`<a href="#registered">Services</a>`}
         ${audits.length === 0 ? null : html`<a href="#audits">Audits</a>`}
         ${timeline && html`<a href="#timeline">Timeline</a>`}
+        ${listed.length === 0 ? null : html`<a href="#incidents">Incidents</a>`}
       </nav>
       ${hero(mark, headline, facts)} ${fresh && gradeTiles(fresh)}
       ${report && shown && findingsSection(report, shown, summary)}
@@ -107,17 +106,16 @@ export const clusterPage = ({
         ${current === null ? null : subsystemsSection(current)} ${services}
       </div>
       ${auditsSection(name, audits, cluster.report)}
-      ${timeline === null ? null : timelineSection(timeline, summary, report, last, earlierAlerts)}
-      ${alerts === null ? null : alertsSection(alerts, name)}
-      ${timeline === null ? null : trendsSection(timeline.trends)}`,
+      ${timeline === null ? null : timelineSection(timeline, summary, report, last, listed)}
+      ${incidents && incidentsSection(incidents, name)}
+      ${timeline === null ? null : trendsSection(timeline.trends, listOutageTimes(timeline))}`,
   }
 }
 
-const incidentLinks = (open: readonly Alert[]): readonly Markup[] =>
-  open.map(({ incident, severity }) => {
-    const text = open.length === 1 ? 'open incident' : `open incident (${severity})`
-    return html`<a href="${incidentPath(incident)}">${text}</a>`
-  })
+const incidentLinks = (open: readonly IncidentSummary[]): readonly Markup[] =>
+  open.length > 1
+    ? [html`<a href="#incidents">${open.length} open incidents</a>`]
+    : open.map(({ id }) => html`<a href="${incidentPath(id)}">open incident</a>`)
 
 const uiLink = (report: Report): Markup | null => {
   const ui = restateUiOf(report)

@@ -7,8 +7,8 @@ import { clusterPage as clusterParts } from './cluster.ts'
 import { documentOf } from './document.ts'
 import { overviewPage as overviewParts, type OverviewRow } from './overview.ts'
 
-const clusterPage = (input: Omit<Parameters<typeof clusterParts>[0], 'alerts'>): string =>
-  documentOf(clusterParts({ ...input, alerts: null }))
+const clusterPage = (input: Omit<Parameters<typeof clusterParts>[0], 'incidents'>): string =>
+  documentOf(clusterParts({ ...input, incidents: null }))
 
 const overviewPage = (rows: readonly OverviewRow[]): string => documentOf(overviewParts(rows, null))
 

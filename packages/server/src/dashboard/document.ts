@@ -41,7 +41,7 @@ export const missingPage = (title: string, reason: string, cluster?: NamedCluste
     <p>${reason}</p>
     <p class="pages">
       <a href="${cluster === undefined ? '/' : clusterPath(cluster.name)}">Show the current state</a>
-      <a href="/alerts">Show the latest alerts</a>
+      <a href="/incidents">Show the latest incidents</a>
     </p>`,
 })
 

@@ -1,39 +1,23 @@
 import type { HistoryEvent } from '@restate-preflight/engine'
-import type { Alert } from '../alerts/alert.ts'
+import { problemEventKinds } from '../alerts/incident-past.ts'
+import type { IncidentSummary } from '../alerts/incident-summary.ts'
 import { incidentPath } from '../paths.ts'
 
-/** What the timeline and the page of a service show of a problem. */
-type Problem = Pick<HistoryEvent, 'kind' | 'since' | 'until'>
-
-const problemKinds: ReadonlySet<Problem['kind']> = new Set(['outage', 'finding', 'node', 'cluster'])
-
 /**
- * The page of the incident that a problem belongs to: one that began or got an alert in the same check, or for an outage, one that was
- * critical at its time. `alerts` are the newest first. Null if no alert was about the problem.
+ * The page of the incident that an event belongs to: one with a problem that began at the same time, and if possible has the same title.
+ * An incident of an earlier release lists no problems, so the times of its alerts count. Null if no alert was about the event.
  */
 export const findIncidentPath = (
-  alerts: readonly Alert[],
-  { kind, since, until }: Problem,
+  incidents: readonly IncidentSummary[],
+  { kind, since, value }: Pick<HistoryEvent, 'kind' | 'since' | 'value'>,
 ): string | null => {
-  if (!problemKinds.has(kind)) return null
-  const firing = alerts.filter(({ status }) => status === 'firing')
-  const start = Date.parse(since)
-  const end = until === null ? Infinity : Date.parse(until)
-  const overlaps = (alert: Alert): boolean => {
-    const last = alerts.find(({ incident }) => incident === alert.incident)
-    return (
-      Date.parse(alert.since) < end &&
-      (last?.status === 'firing' || Date.parse(last?.changedAt ?? '') > start)
-    )
-  }
+  if (!problemEventKinds.has(kind)) return null
+  const candidates = incidents.filter(({ problems, alerts }) =>
+    problems.length > 0
+      ? problems.some((problem) => problem.since === since)
+      : alerts.some((alert) => alert.status === 'firing' && [alert.since, alert.changedAt].includes(since)),
+  )
   const found =
-    firing.find((alert) => [alert.since, alert.changedAt].some((at) => Date.parse(at) === start)) ??
-    firing.find((alert) => kind === 'outage' && alert.severity === 'critical' && overlaps(alert))
-  return found === undefined ? null : incidentPath(found.incident)
+    candidates.find(({ problems }) => problems.some(({ title }) => title === value)) ?? candidates[0]
+  return found === undefined ? null : incidentPath(found.id)
 }
-
-/** The last alert of each incident that has not ended. */
-export const listOpenIncidents = (alerts: readonly Alert[]): readonly Alert[] =>
-  [...Map.groupBy(alerts, ({ incident }) => incident).values()]
-    .flatMap((own) => own.slice(0, 1))
-    .filter(({ status }) => status === 'firing')

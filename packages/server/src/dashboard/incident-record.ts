@@ -4,9 +4,18 @@
  */
 
 import { counted } from '@restate-preflight/core'
-import { breakable, html, type Markup, printable, prose, section } from '@restate-preflight/reporters/page'
+import {
+  breakable,
+  describeLength,
+  html,
+  type Markup,
+  printable,
+  prose,
+  section,
+} from '@restate-preflight/reporters/page'
 import type { Alert } from '../alerts/alert.ts'
 import type { IncidentPast } from '../alerts/incident-past.ts'
+import type { IncidentSummary } from '../alerts/incident-summary.ts'
 import { runbookPath, runPath } from '../paths.ts'
 import { changeChip } from './alerts.ts'
 import { eventList } from './events.ts'
@@ -36,28 +45,47 @@ export const foundSection = (alert: Alert): Markup => {
   )
 }
 
-/** The findings are the incident itself, and so is the state of the cluster. */
-export const changesSection = (past: IncidentPast | null): Markup => {
+/** The outages and findings of an incident, if it has more than one. A finding about several nodes is listed once. */
+export const problemsSection = ({ problems }: IncidentSummary): Markup | null => {
+  const distinct = [...new Map(problems.map((one) => [`${one.since} ${one.title}`, one])).values()]
+  if (distinct.length < 2) return null
+  const items = printable(distinct).map(
+    (problem) =>
+      html`<li>
+        <span class="faint">${timeElement(problem.since)}</span>
+        <span
+          >${prose(problem.title)}
+          (${problem.until === null ? 'ongoing' : `for ${describeLength(problem)}`})</span
+        >
+      </li>`,
+  )
+  return section(
+    'problems',
+    'Problems',
+    html`<ol class="events">
+      ${items.toReversed()}
+    </ol>`,
+    html`<p class="faint">The duration of the incident is the time in which it had at least one problem.</p>`,
+  )
+}
+
+export const changesSection = (past: IncidentPast | null, cluster: string): Markup => {
   const title = 'What changed just before'
   if (past?.changes == null) {
-    const reason = past === null ? 'The history is not available.' : 'The history has no earlier report.'
+    const reason = past === null ? 'The history is not available.' : 'The history has no earlier run.'
     return section('changes', title, html`<p>${reason}</p>`)
   }
-  const { before, lines, notCompared } = printable(past.changes)
-  const changes = lines.filter(({ kind }) => kind !== 'finding' && kind !== 'cluster')
-  const left = changes.length - maxChanges
+  const changes = printable(past.changes)
+  const left = Math.max(changes.events.length - maxChanges, 0) + changes.omitted
   return section(
     'changes',
     title,
-    changes.length === 0
+    changes.events.length === 0
       ? html`<p>No release, restart or change of the metadata was recorded.</p>`
-      : html`<ul>
-          ${changes.slice(0, maxChanges).map(({ text }) => html`<li>${prose(text)}</li>`)}
-        </ul>`,
+      : eventList({ ...changes, events: changes.events.slice(-maxChanges) }, cluster, [], 'earlier-'),
     html`<p class="faint">
-      Compared with the check of ${timeElement(before.takenAt)}.
-      ${left > 0 ? `Not listed: ${counted(left, 'more change')}.` : null}
-      ${notCompared.map((what) => `Not compared: ${what}. `)}
+      Since ${timeElement(changes.from)}. A release has the time of its registration, and other changes have
+      that of the check that saw them. ${left > 0 ? `Not listed: ${counted(left, 'earlier event')}.` : null}
     </p>`,
   )
 }

@@ -1,11 +1,9 @@
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
+import { playServe } from '../../test/played-serve.ts'
 import { startReceiver, webhookAt } from '../../test/receiver.ts'
 import { failing, reportOf } from '../../test/reports.ts'
 import { eventually, explain, settings, started, watchedClusterOf, workplace } from '../../test/serving.ts'
-import { afterRun, noIncidents } from '../alerts/incidents.ts'
-import { summaryOf } from '../summary.ts'
-import { incidentPage } from './incident.ts'
 
 const textAt = async (link: string): Promise<string> =>
   (await (await fetch(link)).text()).replaceAll(/(?:<[^>]*>|\s)+/gu, ' ')
@@ -33,7 +31,7 @@ it('links all formats to one page, which follows the incident to its end', { tim
   for (const path of ['/chat', '/api/v2/alerts'])
     await eventually(() => expect(others.requests.find(({ url }) => url === path)?.body).toContain(link))
   expect(await textAt(link)).toMatch(
-    /Ongoing: shop: 1 of 4 partitions is stalled.* Open for \d.* What to do .*n3 \(N3\) does not answer.* What changed just before n3 \(N3\): state serving → unreachable/u,
+    /Ongoing: shop: 1 of 4 partitions is stalled.* Open for \d.* What to do .*n3 \(N3\) does not answer.* What changed just before No release/u,
   )
 
   cluster = clusterBuilder()
@@ -65,27 +63,11 @@ it('has a page for an incident that could not be recorded', { timeout: 60_000 },
 })
 
 it.each([
-  ['Ended', clusterBuilder()],
-  ['Ongoing', failing()],
+  ['Ended', {}],
+  ['Ongoing', { N5: 0 }],
 ])('calls the incident of an audit %s after a regular check', async (word, later) => {
-  const audit = await reportOf('shop', failing(), undefined, { profile: 'audit' })
-  const schedule = {
-    cluster: 'shop',
-    profile: 'audit',
-    profiles: ['default', 'audit'],
-    failsSoon: null,
-    url: '',
-  }
-  const { state, alerts } = afterRun(noIncidents, schedule, audit)
-  const regular = await reportOf('shop', later)
-  const report = { ...regular, run: { ...regular.run, endedAt: '2999-01-01T00:00:00.000Z' } }
-  const cluster = { name: 'shop', status: report, report, others: [audit] }
-  const { title } = incidentPage({
-    alerts: [alerts[0]?.last ?? expect.unreachable()],
-    state,
-    watched: { cluster, summary: summaryOf(cluster, Infinity, 0) },
-    past: null,
-    now: 0,
-  })
-  expect(title.split(':')[0]).toBe(word)
+  await using serve = await playServe()
+  const [opened] = await serve.check(0, { N5: 0 }, { profile: 'audit', isRare: true })
+  await serve.check(3_600, later, { isRare: true })
+  expect((await serve.read(opened?.link ?? '')).text.split(':')[0]).toBe(word)
 })

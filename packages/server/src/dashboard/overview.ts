@@ -12,10 +12,11 @@ import {
   nodeMark,
   verdictGlyphs,
 } from '@restate-preflight/reporters/page'
+import type { IncidentList } from '../alerts/incident-past.ts'
 import type { ClusterSummary } from '../summary.ts'
 import type { Past } from '../timeline.ts'
-import { type AlertList, alertsSection } from './alerts.ts'
 import type { DashboardPage, StatusTone } from './document.ts'
+import { incidentsSection } from './incidents.ts'
 import { endOf, lane } from './lane.ts'
 import { clusterPath } from '../paths.ts'
 import { ageMarkup } from './time.ts'
@@ -29,7 +30,7 @@ export interface OverviewRow {
 }
 
 /** All clusters, worst first. */
-export const overviewPage = (all: readonly OverviewRow[], alerts: AlertList | null): DashboardPage => {
+export const overviewPage = (all: readonly OverviewRow[], incidents: IncidentList | null): DashboardPage => {
   // The order of the reports lacks outdated results and audits.
   const rows = all.toSorted(
     (a, b) => Number(problemOf(a.summary) === null) - Number(problemOf(b.summary) === null),
@@ -48,6 +49,8 @@ export const overviewPage = (all: readonly OverviewRow[], alerts: AlertList | nu
     notes.push(
       `${moreAbsent.length + 1} with a node that is ${moreAbsent.length === 0 ? absent.state : 'not known to serve'}`,
     )
+  const ongoing = incidents?.incidents.filter(({ state }) => state === 'ongoing').length ?? 0
+  if (notes.length === 0 && ongoing > 0) notes.push(counted(ongoing, 'ongoing incident'))
   const unchecked = rows.filter(({ summary }) => summary.verdict === null).length
   const clusters = counted(rows.length, 'cluster')
   const title =
@@ -65,7 +68,7 @@ export const overviewPage = (all: readonly OverviewRow[], alerts: AlertList | nu
       <ul class="clusters">
         ${rows.map(rowOf)}
       </ul>
-      ${alerts === null ? null : alertsSection(alerts)}`,
+      ${incidents && incidentsSection(incidents)}`,
   }
 }
 

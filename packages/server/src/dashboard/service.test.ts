@@ -68,7 +68,7 @@ const pagesOf = (report: Report, name = 'Cart', ageMs = 0) => {
   const own = servicePage({ report, summary, service: name, past: null, periodMs: 900_000 })
   return {
     overview: documentOf(overviewPage([{ summary, past: null }], null)),
-    cluster: documentOf(clusterPage({ cluster, summary, timeline: null, alerts: null, last: '1h' })),
+    cluster: documentOf(clusterPage({ cluster, summary, timeline: null, incidents: null, last: '1h' })),
     service: own && documentOf(own),
   }
 }
@@ -214,7 +214,7 @@ it('names the outage that has just ended, although no call counts as failed', as
     return servicePage({ report: fine, summary, service: 'Cart', past, periodMs: 900_000 })?.main.markup
   }
   expect(await textOf('Cart')).toContain(
-    'No outage now. The last outage ended on Jan 5, 12:02:55 UTC, after 2 min 55 s: all calls to Cart/add fail.',
+    'No outage now. The last outage ended on Jan 5, 12:02:55 UTC, after at most 2 min 55 s: all calls to Cart/add fail.',
   )
   expect(await textOf('Stock')).not.toContain('last outage')
 })

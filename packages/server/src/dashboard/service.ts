@@ -1,5 +1,5 @@
 import { counted } from '@restate-preflight/core'
-import { capitalized, elapsed, elapsedToSecond } from '@restate-preflight/core/host'
+import { capitalized, elapsed } from '@restate-preflight/core/host'
 import type {
   HandlerTraffic,
   RegistrationReport,
@@ -12,6 +12,7 @@ import {
   breakable,
   callMarks,
   callTable,
+  describeLength,
   hero,
   html,
   type Markup,
@@ -19,8 +20,8 @@ import {
   printable,
   section,
 } from '@restate-preflight/reporters/page'
-import type { Alert } from '../alerts/alert.ts'
-import { type ServicePast, windowTrends } from '../service-past.ts'
+import type { IncidentSummary } from '../alerts/incident-summary.ts'
+import { listFailingShares, type ServicePast, windowTrends } from '../service-past.ts'
 import type { ClusterSummary } from '../summary.ts'
 import type { PastOutage } from '../timeline.ts'
 import { utcTime } from '../utc-time.ts'
@@ -38,8 +39,8 @@ interface ServicePage {
   readonly service: string
   /** Null if the history cannot be read. */
   readonly past: ServicePast | null
-  /** The alerts of the cluster, the newest first. */
-  readonly alerts?: readonly Alert[]
+  /** The latest incidents of the cluster. */
+  readonly incidents?: readonly IncidentSummary[]
   /** The time that the plots show. */
   readonly periodMs: number
 }
@@ -51,7 +52,7 @@ interface Release {
 }
 
 /** A service: its calls over time, its handlers, their errors, and its releases. Null if the cluster is known not to have it. */
-export const servicePage = ({ alerts = [], ...input }: ServicePage): DashboardPage | null => {
+export const servicePage = ({ incidents = [], ...input }: ServicePage): DashboardPage | null => {
   const { report, summary, service, past, periodMs } = printable(input)
   const { traffic, count = 0, registrations = [] } = report?.cluster.services ?? {}
   const calls = traffic?.services.find((one) => one.service === service)
@@ -70,7 +71,13 @@ export const servicePage = ({ alerts = [], ...input }: ServicePage): DashboardPa
   const effect = isKnown
     ? effectOf(calls, traffic, past?.lastOutage)
     : `Its current calls are not known. ${summary.title}: ${summary.answer}.`
-  const incident = past?.lastOutage && findIncidentPath(alerts, { ...past.lastOutage, kind: 'outage' })
+  const incident =
+    past?.lastOutage &&
+    findIncidentPath(incidents, {
+      kind: 'outage',
+      since: past.lastOutage.since,
+      value: past.lastOutage.problem,
+    })
   const facts = [
     calls?.revision == null ? null : `revision ${calls.revision}`,
     calls?.address == null ? null : html`<code>${calls.address}</code>`,
@@ -114,8 +121,8 @@ const effectOf = (
     : `No outage now.${before} ${counts}, not counting those that succeeded after a retry.`
 }
 
-const describeOutage = ({ since, until, problem }: PastOutage): string =>
-  `The last outage ended on ${utcTime(until)}, after ${elapsedToSecond(Date.parse(until) - Date.parse(since))}: ${problem}.`
+const describeOutage = (outage: PastOutage): string =>
+  `The last outage ended on ${utcTime(outage.until)}, after ${describeLength(outage)}: ${outage.problem}.`
 
 /** The newest first. A report has only the latest revision of a service, so the history adds the earlier ones. */
 const releasesOf = (service: string, registrations: readonly RegistrationReport[]): readonly Release[] => {
@@ -141,7 +148,12 @@ const plotsSection = (
   const { windowSeconds = 0, stepSeconds = 0 } = report?.cluster.services?.traffic ?? {}
   const recent =
     report !== null && calls?.series != null && periodMs <= windowSeconds * 1_000
-      ? windowTrends(calls.series, stepSeconds, report)
+      ? windowTrends(
+          calls.series,
+          stepSeconds,
+          report,
+          listFailingShares(calls.service, [...(past?.outageReports ?? []), report]),
+        )
       : null
   const trends = recent ?? past?.trends ?? []
   return section(
@@ -151,11 +163,11 @@ const plotsSection = (
       ${periodLinks(['15m', '1h', '24h', '7d', '30d'], periodMs)}
       <p class="faint">
         Each point covers ${recent === null ? '15 min' : elapsed(stepSeconds * 1_000)}. Dashed lines mark
-        releases.
+        releases, and red areas mark outages.
       </p>
     </div>`,
     trends.some(({ points }) => points.some(({ value }) => value > 0))
-      ? alignedTrends(trends, releases)
+      ? alignedTrends(trends, releases, past?.outages ?? [])
       : html`<p class="note">
           ${past === null ? 'The history is not available.' : 'No calls were recorded in this time.'}
         </p>`,

@@ -109,7 +109,7 @@ const plotsSection = (past: StorePast | null, periodMs: number): Markup =>
       ? html`<p class="note">
           ${past === null ? 'The history is not available.' : 'Nothing was recorded in this time.'}
         </p>`
-      : comparedTrends(past.plots, past.leaders),
+      : comparedTrends(past.plots, past.leaders, past.outages),
   )
 
 const keysSection = (

@@ -1,8 +1,16 @@
 import { parsePeriod } from '@restate-preflight/config'
 import { elapsed, elapsedToSecond } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
-import { glyph, html, type Markup, namesOf, nodeMark, section } from '@restate-preflight/reporters/page'
-import type { Alert } from '../alerts/alert.ts'
+import {
+  glyph,
+  html,
+  type Markup,
+  namesOf,
+  nodeMark,
+  section,
+  sortedByName,
+} from '@restate-preflight/reporters/page'
+import type { IncidentSummary } from '../alerts/incident-summary.ts'
 import type { Availabilities } from '../availability.ts'
 import type { ClusterSummary } from '../summary.ts'
 import type { DashboardTimeline } from '../timeline.ts'
@@ -19,7 +27,7 @@ export const timelineSection = (
   summary: ClusterSummary,
   report: Report | null,
   last: string,
-  alerts: readonly Alert[],
+  incidents: readonly IncidentSummary[],
 ): Markup =>
   section(
     'timeline',
@@ -29,7 +37,7 @@ export const timelineSection = (
       ${timeline.availability === null ? null : availabilityOf(timeline.availability)}
     </div>`,
     lanesOf(timeline, summary, report),
-    eventsOf(timeline, summary.name, last, alerts),
+    eventsOf(timeline, summary.name, last, incidents),
   )
 
 const availabilityOf = (availability: Availabilities): Markup =>
@@ -53,7 +61,9 @@ const lanesOf = (
 ): Markup => {
   const name = namesOf(timeline.nodes)
   // Before a node is provisioned, it only has an address. After that, it appears with its ID.
-  const named = timeline.nodes.filter((node) => node.name !== null || nodes.some(({ id }) => id === node.id))
+  const named = sortedByName(timeline.nodes).filter(
+    (node) => node.name !== null || nodes.some(({ id }) => id === node.id),
+  )
   const stateOf = (id: string) => {
     const node = nodes.find((one) => one.id === id)
     if (node === undefined || outdated)
@@ -74,12 +84,12 @@ const eventsOf = (
   timeline: DashboardTimeline,
   cluster: string,
   last: string,
-  alerts: readonly Alert[],
+  incidents: readonly IncidentSummary[],
 ): Markup => {
   const { events, omitted, before } = timeline
   const pageAt = (query: Record<string, string>) =>
     `?${new URLSearchParams({ last, ...query }).toString()}#timeline`
-  return html`${events.length === 0 ? html`<p>Nothing has changed.</p>` : eventList(timeline, cluster, alerts)}
+  return html`${events.length === 0 ? html`<p>Nothing has changed.</p>` : eventList(timeline, cluster, incidents)}
     <p class="pages">
       ${before == null ? null : html`<a href="${pageAt({})}">Latest events</a>`}
       ${omitted === 0 ? null : html`<a href="${pageAt({ before: events[0]?.since ?? '' })}">Older events (${omitted})</a>`}

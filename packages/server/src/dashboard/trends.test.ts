@@ -10,6 +10,6 @@ const measuredAt = (...minutes: number[]): Trend => ({
 })
 
 it('distinguishes a current value from an earlier one and from none', () => {
-  const page = alignedTrends([measuredAt(10, 20, 30), measuredAt(10, 20), measuredAt()], []).markup
+  const page = alignedTrends([measuredAt(10, 20, 30), measuredAt(10, 20), measuredAt()], [], []).markup
   expect(page.match(/(?<=<strong>)[^<]*/g)).toEqual(['30 ms', 'was 20 ms', 'no data'])
 })

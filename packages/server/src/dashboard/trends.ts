@@ -1,20 +1,34 @@
 import { durationText } from '@restate-preflight/core/host'
 import { breakable, html, type Markup, quantity, section } from '@restate-preflight/reporters/page'
+import type { MarkedOutage } from '../timeline.ts'
 import type { Trend } from '../trend.ts'
 
 /** Those of the cluster come first, and then the services with the most waiting calls. */
 const maxCharts = 8
 
 /** A small chart for each number. The script draws them; the texts contain the latest and the highest value. */
-export const trendsSection = (trends: readonly Trend[]): Markup | null => {
+export const trendsSection = (trends: readonly Trend[], outages: readonly MarkedOutage[]): Markup | null => {
   const shown = trends.filter(({ points }) => points.length > 1).slice(0, maxCharts)
   if (shown.length === 0) return null
-  return section('trends', 'Trends', html`<div class="trends">${shown.map((trend) => figure(trend))}</div>`)
+  const figures = shown.map((trend) => {
+    const own = outages.filter(({ service }) => service === null || service === (trend.service ?? service))
+    return figure(trend, { outages: toBands(own) })
+  })
+  return section(
+    'trends',
+    'Trends',
+    outages.length === 0 ? null : html`<p class="faint">Red areas mark outages.</p>`,
+    html`<div class="trends">${figures}</div>`,
+  )
 }
 
-/** Charts with the same time axis, and a labeled line at each mark. */
-export const alignedTrends = (trends: readonly Trend[], marks: Marks): Markup => {
-  const axis = axisOf(trends, marks)
+/** Charts with the same time axis, a labeled line at each mark, and a band for each outage. */
+export const alignedTrends = (
+  trends: readonly Trend[],
+  marks: Marks,
+  outages: readonly MarkedOutage[],
+): Markup => {
+  const axis = { ...axisOf(trends, marks), outages: toBands(outages) }
   return html`<div class="trends aligned">${trends.map((trend) => figure(trend, axis))}</div>`
 }
 
@@ -22,9 +36,10 @@ export const alignedTrends = (trends: readonly Trend[], marks: Marks): Markup =>
 export const comparedTrends = (
   rows: readonly { readonly title: string; readonly trends: readonly Trend[] }[],
   marks: Marks,
+  outages: readonly MarkedOutage[],
 ): readonly Markup[] => {
   const all = rows.flatMap(({ trends }) => trends)
-  const axis = axisOf(all, marks)
+  const axis = { ...axisOf(all, marks), outages: toBands(outages) }
   const highestOf = ({ id }: Trend): number =>
     Math.max(...all.flatMap((one) => (one.id === id ? one.points.map(({ value }) => value) : [])))
   return rows.map(
@@ -49,10 +64,17 @@ const axisOf = (trends: readonly Trend[], marks: Marks): TimeAxis => {
   return { range: [from, until], marks: shown }
 }
 
+/** More bands cannot be told apart in a small chart. */
+const maxBands = 200
+
+const toBands = (outages: readonly MarkedOutage[]): NonNullable<TimeAxis['outages']> =>
+  outages.slice(-maxBands).map(({ since, until }) => [Date.parse(since) / 1_000, Date.parse(until) / 1_000])
+
 interface TimeAxis {
   /** In seconds since the epoch. */
   readonly range?: readonly [from: number, until: number]
   readonly marks?: readonly (readonly [at: number, text: string])[]
+  readonly outages?: readonly (readonly [since: number, until: number])[]
   /** The value that the scale must include. Default: the highest one of the chart. */
   readonly highest?: number
 }

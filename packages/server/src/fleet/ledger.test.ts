@@ -1,7 +1,7 @@
 import type { Watch } from '@restate-preflight/history'
 import { expect, it } from 'vitest'
 import type { Alert } from '../alerts/alert.ts'
-import { noIncidents } from '../alerts/incidents.ts'
+import { noIncidents } from '../alerts/state.ts'
 import { alertLedger } from './ledger.ts'
 
 it.each([

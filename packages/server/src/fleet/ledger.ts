@@ -1,7 +1,7 @@
 import type { Decision, FleetParts, NewAlert, Watch } from '@restate-preflight/history'
 import { type Outlines, receiversIn } from './outline.ts'
 import { type Alert, changeWordOf, titleOf } from '../alerts/alert.ts'
-import { type AlertState, alertStateIn, type Transition } from '../alerts/incidents.ts'
+import { type AlertState, alertStateIn, type Transition } from '../alerts/state.ts'
 
 /** Computes the next state of a cluster. Its state is null if it has none yet. */
 export type AlertUpdate = (state: AlertState | null, outlines: Outlines) => Transition

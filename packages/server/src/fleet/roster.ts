@@ -1,5 +1,5 @@
 import type { FleetParts } from '@restate-preflight/history'
-import { stableId } from '../alerts/incidents.ts'
+import { stableId } from '../alerts/state.ts'
 import { rhythmKey, type Task } from '../task.ts'
 import type { Outline } from './outline.ts'
 

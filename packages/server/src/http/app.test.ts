@@ -79,9 +79,9 @@ it.each([
   ['/clusters/new/report', 404, '/clusters/new'],
   ['/clusters/shop/runs/expired', 404, '/clusters/shop'],
   ['/clusters/shop/no/such/page', 404, '/clusters/shop'],
-  ['/clusters/other/report', 404, '/alerts'],
-  ['/incidents/unknown', 404, '/alerts'],
-  ['/no/such/page', 404, '/alerts'],
+  ['/clusters/other/report', 404, '/incidents'],
+  ['/incidents/unknown', 404, '/incidents'],
+  ['/no/such/page', 404, '/incidents'],
 ])('answers %s with %i, the header and a link to %s', async (path, status, link) => {
   const response = await (await appOf())(path)
   expect(response.status).toBe(status)
@@ -182,7 +182,7 @@ it('lists alerts in pages', async () => {
 
 it('shows the problems of the server on each page', async () => {
   const get = await appOf({ notices: async () => ['Alerts cannot be sent to <pager>'] })
-  for (const path of ['/', '/alerts', '/clusters/shop'])
+  for (const path of ['/', '/alerts', '/incidents', '/clusters/shop'])
     expect(await (await get(path)).text()).toContain('Alerts cannot be sent to &lt;pager&gt;')
 })
 

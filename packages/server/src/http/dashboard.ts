@@ -6,11 +6,13 @@ import { dayMs } from '@restate-preflight/core/host'
 import { style } from '@restate-preflight/reporters/page'
 import { type Context, Hono } from 'hono'
 import type { Alert } from '../alerts/alert.ts'
+import { summarizeIncident } from '../alerts/incident-summary.ts'
 import type { Audit } from '../audits.ts'
 import { alertsPage } from '../dashboard/alerts.ts'
 import { clusterPage } from '../dashboard/cluster.ts'
 import { documentOf, missingPage, type DashboardPage } from '../dashboard/document.ts'
 import { incidentPage } from '../dashboard/incident.ts'
+import { incidentsPage } from '../dashboard/incidents.ts'
 import { overviewPage } from '../dashboard/overview.ts'
 import { reportPage } from '../dashboard/report.ts'
 import { servicePage } from '../dashboard/service.ts'
@@ -35,7 +37,7 @@ export interface DashboardInput extends Pick<Setup, 'explain'> {
 }
 
 /** The lengths of lists. */
-const limits = { events: 12, latestAlerts: 5, alerts: 50, linkedAlerts: 500 }
+const limits = { events: 12, latestIncidents: 5, alerts: 50, incidents: 50, linkedIncidents: 100 }
 
 /** The time that the page of a service shows at first. */
 const recentMs = 15 * 60_000
@@ -67,8 +69,8 @@ export const dashboard = (input: DashboardInput): Hono => {
       page === null ? 404 : 200,
     )
   }
-  const linkedAlerts = async ({ name }: LiveCluster) =>
-    (await records.alerts(name, undefined, limits.linkedAlerts))?.alerts ?? []
+  const linkedIncidents = ({ name }: LiveCluster) =>
+    records.incidents({ cluster: name, limit: limits.linkedIncidents })
 
   const app = new Hono()
   for (const [name, { type, text }] of Object.entries(files))
@@ -84,14 +86,20 @@ export const dashboard = (input: DashboardInput): Hono => {
     // One by one, so that a page with many clusters leaves connections to the database for the checks.
     for (const cluster of live.all())
       rows.push({ summary: summarize(cluster), report: cluster.report, past: await records.past(cluster) })
-    const alerts = await records.alerts(undefined, undefined, limits.latestAlerts)
-    return context.html(shown(overviewPage(rows, alerts)))
+    const incidents = await records.incidents({ limit: limits.latestIncidents })
+    return context.html(shown(overviewPage(rows, incidents)))
   })
   app.get('/alerts', async (context) => {
     const { cluster, before } = context.req.query()
     const list = await records.alerts(cluster, positionIn(before), limits.alerts)
     if (list === null) return context.html(shown(missingPage(...missing.history)), 503)
     return context.html(shown(alertsPage(list, cluster, summaryOf(cluster))))
+  })
+  app.get('/incidents', async (context) => {
+    const { cluster, before } = context.req.query()
+    const list = await records.incidents({ cluster, before: positionIn(before), limit: limits.incidents })
+    if (list === null) return context.html(shown(missingPage(...missing.history)), 503)
+    return context.html(shown(incidentsPage(list, cluster, summaryOf(cluster))))
   })
   app.get('/incidents/:id', async (context) => {
     const id = context.req.param('id')
@@ -106,12 +114,12 @@ export const dashboard = (input: DashboardInput): Hono => {
       return context.html(shown(missingPage(...missing.history)), 503)
     if (last === undefined) return context.html(shown(missingPage(...missing.incident)), 404)
     const cluster = live.get(last.cluster)
+    const incident = summarizeIncident([last, ...earlier], recorded?.state, input.now())
     const page = incidentPage({
-      alerts: [last, ...earlier],
+      incident,
       state: recorded?.state ?? null,
       watched: cluster && { cluster, summary: summarize(cluster) },
-      past: cluster === undefined ? null : await records.incidentPast(cluster, last),
-      now: input.now(),
+      past: cluster === undefined ? null : await records.incidentPast(cluster, incident),
     })
     return context.html(shown(page))
   })
@@ -135,8 +143,7 @@ export const dashboard = (input: DashboardInput): Hono => {
         cluster,
         summary: summarize(cluster),
         timeline: await records.timeline(cluster, { ...page, limit: limits.events }),
-        alerts: await records.alerts(cluster.name, undefined, limits.latestAlerts),
-        earlierAlerts: await linkedAlerts(cluster),
+        incidents: await linkedIncidents(cluster),
         audits,
         last: context.req.query('last') ?? '24h',
       })
@@ -147,13 +154,13 @@ export const dashboard = (input: DashboardInput): Hono => {
     const periodMs = parsePeriod(context.req.query('last') ?? '') ?? recentMs
     const pageOf = async (cluster: LiveCluster) => {
       const past = await records.servicePast(cluster, service, periodMs)
-      const alerts = past?.lastOutage === undefined ? [] : await linkedAlerts(cluster)
+      const linked = past?.lastOutage === undefined ? null : await linkedIncidents(cluster)
       return servicePage({
         report: cluster.report,
         summary: summarize(cluster),
         service,
         past,
-        alerts,
+        incidents: linked?.incidents ?? [],
         periodMs,
       })
     }

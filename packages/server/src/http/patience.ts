@@ -47,5 +47,6 @@ export const patientRecords = (records: Records, patience: Patience): Records =>
   report: (...query) => patience(() => records.report(...query), null),
   alerts: (...query) => patience(() => records.alerts(...query), null),
   incident: (...query) => patience(() => records.incident(...query), null),
+  incidents: (...query) => patience(() => records.incidents(...query), null),
   incidentPast: (...query) => patience(() => records.incidentPast(...query), null),
 })

@@ -5,11 +5,15 @@ import type { Report } from '@restate-preflight/engine'
 import type { History } from '@restate-preflight/history'
 import type { Alert } from '../alerts/alert.ts'
 import {
+  type IncidentList,
   type IncidentPast,
+  type IncidentQuery,
   readIncident,
   readIncidentPast,
+  readIncidents,
   type RecordedIncident,
 } from '../alerts/incident-past.ts'
+import type { IncidentSummary } from '../alerts/incident-summary.ts'
 import { type AuditPast, auditPastOf, lastRecordedAudit } from '../audits.ts'
 import type { AlertList } from '../dashboard/alerts.ts'
 import type { LiveCluster } from '../live.ts'
@@ -35,7 +39,9 @@ export interface Records {
   alerts(cluster: string | undefined, before: number | undefined, limit: number): Promise<AlertList | null>
   /** Null if the history cannot be read. */
   incident(id: string): Promise<RecordedIncident | null>
-  incidentPast(cluster: LiveCluster, last: Alert): Promise<IncidentPast | null>
+  /** `cluster` is a name. Null if the history cannot be read. */
+  incidents(query: IncidentQuery): Promise<IncidentList | null>
+  incidentPast(cluster: LiveCluster, incident: IncidentSummary): Promise<IncidentPast | null>
 }
 
 interface TimelinePage {
@@ -54,7 +60,7 @@ export const timelinePageIn = ({
   return periodMs === null || Number.isNaN(time) ? null : { periodMs, before: time }
 }
 
-/** The position in a list of alerts that a query asks for. */
+/** The position in a list of alerts or incidents that a query asks for. */
 export const positionIn = (before: string | undefined): number | undefined =>
   /^\d{1,9}$/u.test(before ?? '') ? Number(before) : undefined
 
@@ -68,6 +74,7 @@ export const recordsIn = (
     const now = time()
     return { from: now - periodMs, now, maxPauseMs: watched === undefined ? dayMs : maxAgeOf(watched) }
   }
+  const findKey = (cluster: string | undefined) => cluster && (watchedClusterOf(cluster)?.key ?? cluster)
   /** Each result replaces the object of its cluster. So the overview only reads the history of the clusters that have changed. */
   const pasts = new WeakMap<LiveCluster, Past>()
   const auditPasts = new WeakMap<Report, AuditPast>()
@@ -96,10 +103,13 @@ export const recordsIn = (
       return watched !== undefined && isOwn ? watched.complete(report) : null
     },
     incident: (id) => readIncident(history, id).catch(unreadable),
-    incidentPast: (cluster, last) => readIncidentPast(history, cluster, last).catch(unreadable),
+    incidents: (query) =>
+      readIncidents(history, { ...query, cluster: findKey(query.cluster) }, time()).catch(unreadable),
+    incidentPast: (cluster, incident) => readIncidentPast(history, cluster, incident).catch(unreadable),
     alerts: async (cluster, before, limit) => {
-      const key = cluster === undefined ? undefined : (watchedClusterOf(cluster)?.key ?? cluster)
-      const stored = await history.watch.alerts({ cluster: key, before, limit: limit + 1 }).catch(unreadable)
+      const stored = await history.watch
+        .alerts({ cluster: findKey(cluster), before, limit: limit + 1 })
+        .catch(unreadable)
       return (
         stored && {
           alerts: stored.slice(0, limit).map(({ body }) => body as Alert),

@@ -1,4 +1,4 @@
-import { type AlertState, noIncidents, type Transition, type Watched } from '../alerts/incidents.ts'
+import { type AlertState, noIncidents, type Transition, type Watched } from '../alerts/state.ts'
 import type { AlertUpdate } from '../fleet/ledger.ts'
 import type { WatchedCluster } from '../setup.ts'
 import type { TaskContext } from './task-context.ts'

@@ -1,7 +1,10 @@
 import { instantOf, messageOf, toErrorRecord } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
+import type { ProblemRecord } from '@restate-preflight/history'
 import { stateFromEarlier } from '../alerts/earlier-file.ts'
-import { afterRun, noIncidents, whenFailed } from '../alerts/incidents.ts'
+import { afterRun } from '../alerts/incidents.ts'
+import { noIncidents } from '../alerts/state.ts'
+import { whenFailed } from '../alerts/without-run.ts'
 import type { AlertUpdate } from '../fleet/ledger.ts'
 import { profilesIn } from '../fleet/outline.ts'
 import type { WatchedCluster, Schedule } from '../setup.ts'
@@ -28,8 +31,12 @@ export const checkOnce = async (
       watched: {
         cluster: cluster.key,
         schedule: schedule.profile,
-        decide: (stored, recorded, fleet) =>
-          entry.decide(stored, fleet, updateAfter(context, cluster, schedule, cluster.complete(recorded))),
+        decide: (stored, recorded, fleet, record) =>
+          entry.decide(
+            stored,
+            fleet,
+            updateAfter(context, cluster, schedule, cluster.complete(recorded), record),
+          ),
       },
       onStatus: (status) => live.update(cluster.name, { status }),
       onUnrecorded: (error) => failures.push(error),
@@ -67,14 +74,20 @@ const alertAboutFailure = (
 }
 
 const updateAfter =
-  (context: TaskContext, cluster: WatchedCluster, { profile }: Schedule, report: Report): AlertUpdate =>
+  (
+    context: TaskContext,
+    cluster: WatchedCluster,
+    { profile }: Schedule,
+    report: Report,
+    record?: ProblemRecord,
+  ): AlertUpdate =>
   (state, outlines) => {
     const profiles = profilesIn(outlines, cluster.key)
     // The cluster or the schedule was removed during its check.
     if (!profiles.includes(profile)) return keepState(state)
     const subject = describeSchedule(context, cluster, profile, profiles)
     const received = context.receivers.map(({ id }) => context.earlierAlerts[id]?.[cluster.key])
-    return afterRun(state ?? stateFromEarlier(received, subject, report), subject, report)
+    return afterRun(state ?? stateFromEarlier(received, subject, report), subject, report, record)
   }
 
 const noteRecording = ({ self, log }: TaskContext, failure: unknown): void => {

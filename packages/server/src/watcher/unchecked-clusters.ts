@@ -1,5 +1,6 @@
 import { instantOf } from '@restate-preflight/core/host'
-import { noIncidents, onlyProfiles, whenOutdated } from '../alerts/incidents.ts'
+import { noIncidents } from '../alerts/state.ts'
+import { onlyProfiles, whenOutdated } from '../alerts/without-run.ts'
 import { clustersIn, maxAgeIn, profilesIn } from '../fleet/outline.ts'
 import type { WatchedCluster } from '../setup.ts'
 import { changeAlerts, keepState, describeSchedule } from './alert-changes.ts'
