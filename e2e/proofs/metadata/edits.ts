@@ -152,8 +152,12 @@ export const edits: Readonly<Record<string, Edit>> = {
     isRepairable,
   },
   'older-nodes': { make: writeBack('nodes_config'), cause: /nodes_config has an old entry/, isRepairable },
-  'deleted-logs': { make: remove('bifrost_config'), cause: /newer metadata.*bifrost_config/, isRepairable },
-  'restored-etcd': { isInEtcd: true, make: restore(...keys), cause: /newer metadata/, isRepairable },
+  'deleted-logs': {
+    make: remove('bifrost_config'),
+    cause: /store has lost changes of.*bifrost_config/,
+    isRepairable,
+  },
+  'restored-etcd': { isInEtcd: true, make: restore(...keys), cause: /store has lost changes/, isRepairable },
 
   'logs-from-before-restart': { make: writeBack('bifrost_config'), cause: lostSegment },
   'older-logs-no-history': {
@@ -187,7 +191,7 @@ export const edits: Readonly<Record<string, Edit>> = {
   },
   'zones-without-locations': { make: command('config set --log-replication {zone:2}'), cause: /no zone/ },
 
-  'deleted-nodes': { make: remove('nodes_config'), cause: /newer metadata.*nodes_config/ },
+  'deleted-nodes': { make: remove('nodes_config'), cause: /store has lost changes of.*nodes_config/ },
   'renamed-node': {
     make: replace('nodes_config', /"n3"/g, () => '"n9"'),
     cause: /name n3 → n9/,
@@ -226,7 +230,7 @@ export const edits: Readonly<Record<string, Edit>> = {
   },
   'deleted-table': {
     make: remove('partition_table'),
-    cause: /newer metadata.*partition_table/,
+    cause: /store has lost changes of.*partition_table/,
     isRepairable,
   },
 
@@ -245,7 +249,7 @@ export const edits: Readonly<Record<string, Edit>> = {
 
   'deleted-registry': {
     make: remove('schema_registry'),
-    cause: /newer metadata.*schema_registry/,
+    cause: /store has lost changes of.*schema_registry/,
     isRepairable,
   },
   'garbled-rules': { make: garble('rule_book'), cause: /rule_book/ },
@@ -254,7 +258,7 @@ export const edits: Readonly<Record<string, Edit>> = {
     prepare: deployThrice,
     make: remove('schema_registry'),
     interfere: writeBack('schema_registry'),
-    cause: /newer metadata.*schema_registry/,
+    cause: /store has lost changes of.*schema_registry/,
     isRepairable,
   },
   'table-written-meanwhile': {

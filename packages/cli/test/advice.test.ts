@@ -99,6 +99,12 @@ describe('the texts of checks', async () => {
     expect(steps.filter(({ tasks = [] }) => !tasks.some((task) => wanted.includes(task)))).toEqual([])
   })
 
+  it('name what they change, so that each is right if it is read alone', () => {
+    const onlyPronoun =
+      /^(?:Then |Or |Otherwise, )?(?:add|remove|stop|exclude|(?:un)?freeze|cancel|create|delete) (?:\{\w+\|it\|them\}|(?:it|them)\b)/i
+    expect(texts.filter(({ text }) => onlyPronoun.test(text))).toEqual([])
+  })
+
   it('are plain English', () => {
     const odd =
       /\b(nobody|somebody|whoever|mend|wholly|anew|looks? (again|whether|into)|restart no|stop no)\b/i

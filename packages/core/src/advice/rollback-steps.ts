@@ -50,7 +50,10 @@ export const stepsToGoBack = ({
       text: `To roll back, ${previous} must understand new input${stateful.length === 0 ? '' : ' and state'}. Ask first:`,
       command: askToRollBack(...args),
     },
-    { text: 'Register it again. This resets what was set on the server:', command: registerAgain(...args) },
+    {
+      text: 'Register the deployment again. This resets what was set on the server:',
+      command: registerAgain(...args),
+    },
     ...notes.map(draftOf),
   ]
 }

@@ -86,6 +86,26 @@ describe('the text of several findings', () => {
     expect(render({ fix: [text] }, ...broken)).toBe('partitions 0, 1 and 2 on n1 (N2) and n2 (N1)')
   })
 
+  it('says a title once if it holds for each combination of values', () => {
+    const lost = ['N1', 'N2'].flatMap((node) => ['a', 'b', 'c'].map((key) => ({ node, key })))
+    expect(render({ summary: '{node} lost {key}' }, ...lost)).toBe('n1 (N2) and n2 (N1) lost a, b and c')
+  })
+
+  it.each([
+    ['{key} on {node}.', 'n1 (N2) lost b (and 1 similar case)b on n1 (N2). a on n2 (N1).'],
+    ['It is gone.', 'n1 (N2) lost b (and 1 similar case)Also: n2 (N1) lost a. It is gone.'],
+    [
+      'First. {key} on {node}. Last.',
+      'n1 (N2) lost b (and 1 similar case)First. b on n1 (N2). a on n2 (N1). Last.',
+    ],
+  ])('otherwise has one case in the title, and all in the details: %s', (details, expected) => {
+    const lost = [
+      { node: 'N1', key: 'a' },
+      { node: 'N2', key: 'b' },
+    ]
+    expect(render({ summary: '{node} lost {key}', details }, ...lost)).toBe(expected)
+  })
+
   it('does not let values from the cluster start another command', () => {
     const commandWith = (command: string, value: string) => {
       const message = { summary: '', fix: [{ text: '', command }] }

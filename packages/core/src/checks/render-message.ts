@@ -11,13 +11,12 @@ import {
   type MessageValue,
   wordsIn,
 } from './message.ts'
+import { type Data, groupForSentences, keyOf, listDiffering, textsOf } from './group-values.ts'
 import type { PodView } from '../model/pods.ts'
 import { type ServerStep, stepsInPods } from './pod-steps.ts'
 import { reported } from './reported.ts'
 import { shellWord } from '../steps/shell-word.ts'
-import { firstOf, list, type NameOf } from '../words/words.ts'
-
-type Data = { readonly [name: string]: MessageValue }
+import { counted, firstOf, list, type NameOf } from '../words/words.ts'
 
 /** Further values are counted, not listed. */
 const maxValues = 10
@@ -39,8 +38,8 @@ export const renderMessage = (
  * The texts for one or several findings of a message. In sentences, a value that is a node ID gets the name of the node, and times are
  * easy to read. In commands, nodes only have their ID.
  *
- * The summary and the details are repeated if findings differ in more than one value, so that related values stay together. The impact and
- * the steps apply to all findings. Findings that were reported as texts keep their sentences.
+ * If one sentence would mix up values that belong together, the summary has the first case and counts the others, and the details list each
+ * case. The impact and the steps apply to all findings. Findings that were reported as texts keep their sentences.
  */
 export const fillMessage = (
   { summary, details = '', impact = '', fix = [] }: Message,
@@ -57,13 +56,10 @@ export const fillMessage = (
       .map((part, index) => (index % 2 === 0 ? fillText(part, values, nameOf) : fillCommand(part, values)))
       .join('')
   const isText = summary === reported.summary
-  const renderEach = (template: string): string => {
-    const groups = isText ? all.map((data) => [data]) : groupsOf(template, all)
-    const texts = groups
-      .map((group) => render(template, valuesIn(group, order)))
-      .filter((text) => text !== '')
-    const shown = firstOf(order([...new Set(texts)]), maxSentences)
-    return shown.join(texts[0]?.endsWith('.') === true ? ' ' : '; ')
+  const renderCases = (template: string): readonly string[] => {
+    const groups = isText ? all.map((data) => [data]) : groupForSentences(template, all)
+    const texts = groups.map((group) => render(template, valuesIn(group, order)))
+    return order([...new Set(texts)].filter((text) => text !== ''))
   }
   const values = valuesIn(all, order)
   const renderStep = (step: ActionDraft): Action => {
@@ -78,12 +74,45 @@ export const fillMessage = (
     writes: step.writes,
     nodes: step.on === undefined ? undefined : (values(placeholdersIn(step.on)[0] ?? '') ?? [step.on]),
   }))
+  const titles = renderCases(summary)
+  if (isText)
+    return {
+      summary: joinCases(titles),
+      details: joinCases(renderCases(details)),
+      impact: joinCases(renderCases(impact)),
+      steps,
+    }
+  const [title = '', ...others] = titles
+  const isListed = listDiffering(summary, all).every((name) => placeholdersIn(details).includes(name))
+  const [lead, varying, rest] = splitAroundCases(details, all)
+  const paragraphs = [
+    others.length === 0 || isListed ? '' : `Also: ${joinCases(others)}.`,
+    render(lead, values),
+    joinCases(renderCases(varying)),
+    render(rest, values),
+  ]
   return {
-    summary: renderEach(summary),
-    details: renderEach(details),
-    impact: isText ? renderEach(impact) : render(impact, values),
+    summary: others.length === 0 ? title : `${title} (and ${counted(others.length, 'similar case')})`,
+    details: paragraphs.filter((text) => text !== '').join(' '),
+    impact: render(impact, values),
     steps,
   }
+}
+
+const joinCases = (texts: readonly string[]): string =>
+  firstOf(texts, maxSentences).join(texts[0]?.endsWith('.') === true ? ' ' : '; ')
+
+/** The sentences before, with and after the values in which findings differ. Only those in the middle are needed for each case. */
+const splitAroundCases = (template: string, all: readonly Data[]): readonly [string, string, string] => {
+  const sentences = template.split(/(?<=\.) (?=[A-Z{])/)
+  const varies = sentences.map((sentence) => listDiffering(sentence, all).length > 0)
+  const [from, to] = [varies.indexOf(true), varies.lastIndexOf(true) + 1]
+  if (listDiffering(template, all).length < 2) return ['', template, '']
+  return [
+    sentences.slice(0, from).join(' '),
+    sentences.slice(from, to).join(' '),
+    sentences.slice(to).join(' '),
+  ]
 }
 
 /** The order of the values or sentences of several findings. */
@@ -101,24 +130,6 @@ const inOrderOfNodes = (all: readonly Data[], nameOf: NameOf): readonly Data[] |
     .sort((a, b) => compareText(a.name, b.name))
     .map(({ data }) => data)
 }
-
-/** Groups findings so that those in a group differ in at most one value of the text, with as few groups as possible. */
-const groupsOf = (template: string, all: readonly Data[]): readonly (readonly Data[])[] => {
-  const names = [...new Set(placeholdersIn(template))]
-  const differing = names.filter((name) => new Set(all.map((data) => keyOf(data[name]))).size > 1)
-  if (differing.length < 2) return [all]
-  const groupings = differing.map((merged) => {
-    const others = differing.filter((name) => name !== merged)
-    return [...Map.groupBy(all, (data) => others.map((name) => keyOf(data[name])).join('\n')).values()]
-  })
-  return groupings.reduce((fewest, next) => (next.length < fewest.length ? next : fewest))
-}
-
-const textsOf = (value: MessageValue | undefined): readonly string[] =>
-  value === undefined ? [] : typeof value === 'object' ? value : [String(value)]
-
-/** Lists with the same texts are equal, whatever their order. */
-const keyOf = (value: MessageValue | undefined): string => textsOf(value).toSorted(compareText).join('\t')
 
 /** Returns the values of a placeholder without duplicates; undefined if it does not exist. */
 type Values = (name: string) => readonly string[] | undefined

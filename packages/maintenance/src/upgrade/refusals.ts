@@ -84,7 +84,7 @@ const endedCallsRefusal = (snapshot: Snapshot, to: string): UpgradeRefusal | nul
         text: 'Let these calls complete before you upgrade. To list them:',
         command: preflight('calls', '--max-protocol', String(protocol), '--ids'),
       }),
-      toAction({ text: 'Or cancel them:', command: cancel }),
+      toAction({ text: 'Or cancel these calls:', command: cancel }),
     ],
   }
 }

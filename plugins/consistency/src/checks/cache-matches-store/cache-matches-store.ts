@@ -35,7 +35,7 @@ export const cacheMatchesStore = defineCheck({
   messages: {
     'cache-lags': {
       summary: '{node} {node|has|have} outdated metadata: {key}',
-      details: 'Version of {key} on {node}: {cached}. Version in the metadata store: {stored}.',
+      details: '{key}: version {cached} on {node}, {stored} in the store.',
       impact:
         '{node} {node|works|work} with an old view of nodes, partitions, logs or services. Requests may go to the wrong node.',
       fix: [

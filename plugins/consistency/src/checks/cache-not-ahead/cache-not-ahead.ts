@@ -39,10 +39,10 @@ export const cacheNotAhead = defineCheck({
   messages: {
     'cache-ahead': {
       keepNodesRunning: true,
-      summary: '{node} {node|has|have} newer metadata than the metadata store: {key}',
-      details: 'Version of {key} on {node}: {cached}. Version in the metadata store: {stored}.',
+      summary: 'The metadata store has lost changes of {key}',
+      details: '{key}: version {cached} on {node}, {stored} in the store.',
       impact:
-        'The metadata store has lost changes, or the nodes use a different store than before. The lost changes exist only in the memory of the nodes. Nodes ignore the store until its versions are higher than theirs.',
+        'The store was restored or overwritten, or the nodes use a different one than before. The lost changes exist only in the memory of the nodes. Nodes ignore the store until its versions are higher than theirs.',
       fix: [
         keepRunning,
         { text: `${findCause} To show its members:`, command: restatectl('metadata-server', 'list-servers') },

@@ -53,7 +53,7 @@ export const lifecycleGoesForward = defineCheck({
       fix: [
         'Do not provision {node}.',
         {
-          text: 'Stop {node|it|them}, and restore the data {node|directory or its volume|directories or their volumes}.',
+          text: 'Stop {node}, and restore the data {node|directory or its volume|directories or their volumes}.',
           tasks: ['stop', 'inspect'],
           on: '{node}',
         },

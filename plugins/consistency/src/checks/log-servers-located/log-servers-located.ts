@@ -29,7 +29,7 @@ export const logServersLocated = defineCheck({
       fix: [
         setLocation,
         {
-          text: 'Or exclude {node|it|them} from new segments. For a node without the role `log-server`, add `--force`:',
+          text: 'Or exclude {node} from new log segments. For a node without the role `log-server`, add `--force`:',
           command: restatectl(
             'nodes',
             'set-storage-state',

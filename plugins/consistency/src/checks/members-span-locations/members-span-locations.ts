@@ -130,11 +130,11 @@ const stepsFor = (
   return {
     fix: [
       ...plan.added.map(({ id }) => ({
-        text: `Add ${nameOf(id)}, which is in another ${scope}:`,
+        text: `Make ${nameOf(id)}, which is in another ${scope}, a member of the metadata store:`,
         command: restatectl('metadata-server', 'add-node', nodeKey(id)),
       })),
       ...plan.removed.map(({ id }) => ({
-        text: `Then remove ${nameOf(id)}:`,
+        text: `${plan.added.length === 0 ? 'End' : 'Once the new member has joined, end'} the vote of ${nameOf(id)} in the metadata store. The node keeps running, with all its other roles:`,
         command: restatectl('metadata-server', 'remove-node', nodeKey(id)),
       })),
     ],

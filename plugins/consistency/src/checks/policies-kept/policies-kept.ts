@@ -26,7 +26,7 @@ export const policiesKept = defineCheck({
           command: preflight('status', '-v'),
         },
         {
-          text: 'Then freeze {partition|it|them} again. For <REASON>, use a word or a text in quotes:',
+          text: 'Then freeze the {kind} of {partition|partition|partitions} {partition} again. For <REASON>, use a word or a text in quotes:',
           command: restatectl('partitions', '{kind}', 'freeze', '--reason', '<REASON>', '{partition}'),
         },
       ],

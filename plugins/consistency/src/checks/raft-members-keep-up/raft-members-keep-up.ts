@@ -37,11 +37,11 @@ export const raftMembersKeepUp = defineCheck({
           on: '{node}',
         },
         {
-          text: 'If the data is lost, remove {node|it|them} from the metadata store, one member at a time:',
+          text: 'If the data is lost, end the vote of {node} in the metadata store, one member at a time:',
           command: restatectl('metadata-server', 'remove-node', '{node}'),
         },
         {
-          text: 'Then add {node|it|them} again:',
+          text: 'Then make {node} {node|a member|members} of the metadata store again:',
           command: restatectl('metadata-server', 'add-node', '{node}'),
         },
       ],

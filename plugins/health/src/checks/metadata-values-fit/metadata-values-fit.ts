@@ -72,7 +72,7 @@ const removeDeployments = [
     command: { program: 'restate', args: ['deployments', 'list', '--extra'] },
   },
   {
-    text: 'Remove them one at a time. For <DEPLOYMENT>, use the ID:',
+    text: 'Remove unused deployments one at a time. For <DEPLOYMENT>, use the ID:',
     command: { program: 'restate', args: ['deployments', 'remove', '<DEPLOYMENT>'] },
   },
 ] as const

@@ -82,7 +82,7 @@ export const partitionLed = defineCheck({
           command: restatectl('partitions', 'leadership', 'show'),
         },
         {
-          text: 'Then unfreeze it:',
+          text: 'Then unfreeze the leader election:',
           command: restatectl('partitions', 'leadership', 'unfreeze', '{partition}'),
         },
       ],

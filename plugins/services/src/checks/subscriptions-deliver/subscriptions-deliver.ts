@@ -41,7 +41,7 @@ export const subscriptionsDeliver = defineCheck({
           text: 'In that case, delete the subscription:',
           command: restate('subscriptions', 'delete', '{subscription}'),
         },
-        'Then create it again with the same options, but without its `group.id` or with a new one. With `auto.offset.reset=earliest`, it processes all events that the topic retains, including the dropped ones.',
+        'Then create the subscription again with the same options, but without its `group.id` or with a new one. With `auto.offset.reset=earliest`, it processes all events that the topic retains, including the dropped ones.',
       ],
     },
     idle: {
