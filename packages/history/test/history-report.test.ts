@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { copyFileSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { facts } from '@restate-preflight/core'
@@ -144,4 +144,17 @@ it('shows a finding as it was when it began, after it has spread to a new node',
     [true, 'no snapshots on N1'],
     [false, 'no snapshots on N1 and N3'],
   ])
+})
+
+it('has the runs of an open history in its file, apart from those of the last seconds', async () => {
+  let nowMs = minute(10)
+  const file = join(folder, 'open.db')
+  await using history = await openHistory(file, { now: () => nowMs })
+  for (const minutes of [0, 1, 2]) {
+    await history.record(await runAt(minutes))
+    nowMs += 30_000
+  }
+  copyFileSync(file, join(folder, 'copied.db'))
+  await using copy = await openHistory(join(folder, 'copied.db'))
+  expect(await copy.clusters()).toMatchObject([{ firstRunAt: minute(0), lastRunAt: minute(2) }])
 })

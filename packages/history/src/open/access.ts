@@ -1,13 +1,17 @@
 import { PreflightError } from '@restate-preflight/core'
 import { checkLocation, historyName, isPostgresUrl } from '../location.ts'
 import { sqliteBackend, type SqliteOptions } from '../sqlite/sqlite-backend.ts'
-import type { Access, Backend, Queries, StoreContext } from '../store/database.ts'
+import {
+  type Access,
+  type Backend,
+  beginTransaction,
+  type Queries,
+  type StoreContext,
+} from '../store/database.ts'
 
 export interface HistoryOptions extends SqliteOptions {
   /** Receives RP1240 for each damaged value that is skipped. */
   readonly onDamage?: (error: PreflightError) => void
-  /** The clock. Default: `Date.now`. */
-  readonly now?: () => number
 }
 
 /** Prepares the access to a file, or to a PostgreSQL database. */
@@ -45,7 +49,12 @@ export const accessTo = (location: string, options: HistoryOptions): Access => {
   return {
     name,
     read: (action) => use((db, kind) => action(sessionOf(db, kind))),
-    write: (action) => use((db, kind) => db.transaction().execute((inner) => action(sessionOf(inner, kind)))),
+    write: (action) =>
+      use(async (db, kind) => {
+        const result = await beginTransaction(db).execute((inner) => action(sessionOf(inner, kind)))
+        await kind.afterWrite(db)
+        return result
+      }),
     [Symbol.asyncDispose]: async () => {
       isClosed = true
       await close()

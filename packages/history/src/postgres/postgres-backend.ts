@@ -1,28 +1,29 @@
 import { PreflightError } from '@restate-preflight/core'
 import { messageOf } from '@restate-preflight/core/host'
-import { Kysely, PostgresDialect, type PostgresPool, type PostgresPoolClient, sql } from 'kysely'
+import { Kysely, PostgresDialect, sql } from 'kysely'
 import pg from 'pg'
 import { historyName } from '../location.ts'
-import type { Backend, Queries, Tables } from '../store/database.ts'
+import { type Backend, beginTransaction, type Queries, type Tables } from '../store/database.ts'
 import { checkedVersion, noHistoryAt, type OpenOptions } from '../store/schema-version.ts'
-import { postgresConnection, postgresSchema } from './connection.ts'
+import { postgresSchema } from './connection.ts'
 import { migrations } from './migrations.ts'
+import { createPool } from './pool.ts'
 
 const undefinedTable = '42P01'
+const insufficientPrivilege = '42501'
 
 /** A history in a PostgreSQL database. */
 export const postgresBackend = (url: string, { readOnly, signal }: OpenOptions): Backend => {
   const name = historyName(url)
   return {
     open: async () => {
-      const dialect = new PostgresDialect({ pool: poolOf(url, signal) })
+      const dialect = new PostgresDialect({ pool: createPool(url, signal) })
       const db = new Kysely<Tables>({ dialect }).withSchema(postgresSchema)
       try {
         const version = await versionOf(db, name)
         if (version === 0 && readOnly === true) throw noHistoryAt(name)
         // The queries of readers work with all versions.
-        if (version < migrations.length && readOnly !== true)
-          await db.transaction().execute((inner) => migrate(inner, name))
+        if (version < migrations.length && readOnly !== true) await migrateOrExplain(db, name)
         return db
       } catch (error) {
         await db.destroy()
@@ -30,6 +31,7 @@ export const postgresBackend = (url: string, { readOnly, signal }: OpenOptions):
       }
     },
     serialize,
+    afterWrite: async () => undefined,
     isGone: (cause) => cause instanceof pg.DatabaseError && cause.code === undefinedTable,
     errorOf: (cause) => new PreflightError('RP1242', `${name}: ${messageOf(cause)}`, { target: name }),
   }
@@ -41,6 +43,39 @@ const serialize: Backend['serialize'] = async (transaction, key) => {
     pg_advisory_xact_lock(hashtextextended(${`${postgresSchema} ${key}`}, 0))`.execute(transaction)
 }
 
+/** Writing to the tables is not enough to change them. */
+const migrateOrExplain = async (db: Queries, name: string): Promise<void> => {
+  try {
+    await beginTransaction(db).execute((inner) => migrate(inner, name))
+  } catch (error) {
+    if (!(error instanceof pg.DatabaseError && error.code === insufficientPrivilege)) throw error
+    const { rows } = await sql<{ owner: string }>`
+      select tableowner as owner from pg_tables
+      where schemaname = ${postgresSchema} and not pg_has_role(tableowner, 'usage')`.execute(db)
+    const owner = rows[0]?.owner
+    if (owner === undefined) throw error
+    throw new PreflightError(
+      'RP1242',
+      `${name} was written by an earlier release, and only its owner, the role "${owner}", can migrate it.`,
+      {
+        target: name,
+        fix: `Record one run as "${owner}", with that role in the URL of the history. All other roles keep their privileges.`,
+      },
+    )
+  }
+}
+
+/** Gives new tables the privileges that other roles have on the runs. */
+const copyPrivileges = `
+  do $$ declare statement text; begin
+    for statement in
+      select format('grant %s on %s to %s', given.privilege_type, added.oid::regclass,
+        case given.grantee when 0 then 'public' else given.grantee::regrole::text end)
+      from pg_class as runs, aclexplode(runs.relacl) as given, pg_class as added
+      where runs.oid = 'run'::regclass and added.relnamespace = runs.relnamespace and added.relkind = 'r' and added.relacl is null
+    loop execute statement; end loop;
+  end $$`
+
 const migrate = async (transaction: Queries, name: string): Promise<void> => {
   await serialize(transaction, 'migration')
   // Another process may have migrated the database in the meantime.
@@ -51,6 +86,7 @@ const migrate = async (transaction: Queries, name: string): Promise<void> => {
     ...create,
     `set local search_path = ${postgresSchema}`,
     ...migrations.slice(version),
+    copyPrivileges,
     `update history_version set version = ${migrations.length}`,
   ]
   for (const statement of statements) await sql.raw(statement).execute(transaction)
@@ -74,43 +110,3 @@ const versionOf = async (db: Queries, name: string): Promise<number> => {
 
 const hasSchema = async (db: Queries): Promise<boolean> =>
   (await sql`select from pg_namespace where nspname = ${postgresSchema}`.execute(db)).rows.length > 0
-
-const maxConnections = 4
-const maxWaitMs = 30_000
-
-const poolOf = (url: string, signal: AbortSignal | undefined): PostgresPool => {
-  const types = new pg.TypeOverrides()
-  // Times and positions are far below 2^53.
-  types.setTypeParser(pg.types.builtins.INT8, Number)
-  // Waiting for a busy connection may take longer than connecting.
-  const pool = new pg.Pool({
-    ...postgresConnection(url, signal),
-    types,
-    max: maxConnections,
-    connectionTimeoutMillis: maxWaitMs,
-  })
-  // Without listeners, a lost connection would end the process. The next query reports it.
-  pool.on('error', () => undefined).on('connect', (client) => client.on('error', () => undefined))
-  return { options: {}, connect: async () => clientOf(await pool.connect()), end: () => pool.end() }
-}
-
-/** A connection is not used again after a timeout, because its query may still run. Closing it also ends its transaction. */
-const clientOf = (client: pg.PoolClient): PostgresPoolClient => {
-  let failure: Error | undefined
-  const query = async (text: string, values: readonly unknown[]) => {
-    if (failure !== undefined) throw failure
-    try {
-      return await client.query(text, values.map(storable))
-    } catch (error) {
-      if (error instanceof Error && !(error instanceof pg.DatabaseError && error.severity === 'ERROR'))
-        failure = error
-      throw error
-    }
-  }
-  // kysely also declares cursors, which are not used.
-  return { query: query as unknown as PostgresPoolClient['query'], release: () => client.release(failure) }
-}
-
-/** PostgreSQL refuses text with a null character, and names of nodes can contain anything. */
-const storable = (value: unknown): unknown =>
-  typeof value === 'string' ? value.replaceAll('\0', '\uFFFD') : value

@@ -85,15 +85,17 @@ describe('a history in a file', () => {
       await using reading = await openHistory(file, { readOnly: true })
       expect(await Array.fromAsync(reading.export(await shopIn(reading)))).toHaveLength(1)
     }
-    await using history = historyAt(file)
+    await using history = historyAt(file, { now: () => Date.UTC(2100) })
     // It fails while it is opened, and later while it is open.
     for (const minutes of [1, 2]) {
       await expect(history.record(await runAt(minutes))).rejects.toMatchObject({ code: 'RP1221' })
       disk.free()
       await history.record(await runAt(minutes))
+      // After a checkpoint, one more run fits into the space of the file `-wal`.
+      await history.record(await runAt(minutes + 0.5))
       disk.fill()
     }
-    expect(await history.runs(await shopIn(history), { from: 0, limit: 9 })).toHaveLength(3)
+    expect(await history.runs(await shopIn(history), { from: 0, limit: 9 })).toHaveLength(5)
   })
 })
 

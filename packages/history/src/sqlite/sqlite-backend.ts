@@ -20,6 +20,8 @@ export interface SqliteOptions extends OpenOptions {
   readonly busyTimeoutMs?: number
   /** With `normal`, the last runs can be lost if the machine crashes, but runs do not wait for the disk. Default: `full`. */
   readonly synchronous?: 'full' | 'normal'
+  /** The clock. Default: `Date.now`. */
+  readonly now?: () => number
 }
 
 /** A history in a file. */
@@ -27,6 +29,7 @@ export const sqliteBackend = (file: string, options: SqliteOptions): Backend => 
   open: () => (options.readOnly === true ? openToRead(file, options) : openToWrite(file, options)),
   // SQLite has one writer at a time.
   serialize: async () => undefined,
+  afterWrite: writeThrough(options),
   // An open file keeps its tables, even if it is deleted.
   isGone: () => false,
   errorOf: (cause) => {
@@ -41,6 +44,19 @@ export const sqliteBackend = (file: string, options: SqliteOptions): Backend => 
     })
   },
 })
+
+const checkpointMs = 10_000
+
+/** SQLite keeps up to 1,000 pages in the file `-wal`, so a copy of the history alone could lack hours of runs, or all of them. */
+const writeThrough = ({ now = Date.now }: SqliteOptions): Backend['afterWrite'] => {
+  let lastMs = -Infinity
+  return async (db) => {
+    if (Math.abs(now() - lastMs) < checkpointMs) return
+    lastMs = now()
+    // The transaction is already safe, and the next write tries again.
+    await pragma(db, 'wal_checkpoint(passive)').catch(() => undefined)
+  }
+}
 
 const openToWrite = async (file: string, options: SqliteOptions): Promise<Queries> => {
   const { maxBytes, synchronous = 'full' } = options

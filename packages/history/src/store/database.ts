@@ -1,5 +1,5 @@
 import type { PreflightError } from '@restate-preflight/core'
-import type { Generated, Kysely } from 'kysely'
+import type { Generated, Kysely, TransactionBuilder } from 'kysely'
 import type { PeriodKind } from '../rules/period.ts'
 import type { RecordedRun } from './history.ts'
 import type { FleetParts } from './watch.ts'
@@ -10,6 +10,8 @@ export interface Backend {
   open(): Promise<Queries>
   /** Makes other transactions with the same key wait until this one has ended. */
   serialize(transaction: Queries, key: string): Promise<void>
+  /** Runs after each transaction that has written. */
+  afterWrite(db: Queries): Promise<void>
   /** Whether an error shows that the tables no longer exist, for example because the server has restarted without its data. */
   isGone(cause: unknown): boolean
   /** Translates an error of the driver. */
@@ -18,6 +20,10 @@ export interface Backend {
 
 /** An open database, or a transaction in it. */
 export type Queries = Kysely<Tables>
+
+/** After waiting for a lock, a transaction must see what the other one has written, whatever the default of the database is. */
+export const beginTransaction = (db: Queries): TransactionBuilder<Tables> =>
+  db.transaction().setIsolationLevel('read committed')
 
 /** What the functions of the store work with. */
 export interface StoreContext {

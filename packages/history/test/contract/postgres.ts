@@ -2,6 +2,7 @@ import { inspect } from 'node:util'
 import { describe, expect, it } from 'vitest'
 import { historyAt, openHistory } from '../../src/index.ts'
 import type { usePostgres } from '../backends.ts'
+import { migrations } from '../../src/postgres/migrations.ts'
 import { runAt, shopIn } from '../runs.ts'
 
 /** What only a database server can do wrong. */
@@ -51,6 +52,70 @@ export const describePostgres = ({ newLocation, execute, server }: ReturnType<ty
       const error: unknown = await openHistory(change(await newLocation())).catch((error: unknown) => error)
       expect(error).toMatchObject({ code, message: expect.stringContaining(reason) })
       expect(inspect(error)).not.toContain(server().password)
+    })
+
+    it('can be read-only for a while, as in a failover: no session of that time is kept', async () => {
+      const url = await newLocation()
+      const database = new URL(url).pathname.slice(1)
+      const setReadOnly = (value: string) =>
+        execute(
+          url.replace(/[^/]+$/, 'postgres'),
+          `alter database "${database}" set default_transaction_read_only = ${value}`,
+        )
+      await (await openHistory(url))[Symbol.asyncDispose]()
+      await setReadOnly('on')
+      await using history = historyAt(url)
+      await Promise.all([1, 2, 3, 4].map(() => history.clusters()))
+      await expect(history.record(await runAt(0))).rejects.toMatchObject({ code: 'RP1242' })
+      await setReadOnly('off')
+      await history.record(await runAt(1))
+      expect(await history.clusters()).toHaveLength(1)
+    })
+
+    /** A history of the first version, which belongs to the administrator. */
+    const createOld = async (): Promise<string> => {
+      const url = await newLocation()
+      await execute(
+        url,
+        `create schema restate_preflight; set search_path = restate_preflight; ${migrations[0]}; update history_version set version = 1`,
+      )
+      return url
+    }
+
+    it('names the owner to a role that can only write, which goes on after the owner has migrated it', async () => {
+      const url = await createOld()
+      await execute(
+        url,
+        `create user writer password 'writer'; grant usage on schema restate_preflight to writer;
+        grant select, insert, update, delete on all tables in schema restate_preflight to writer`,
+      )
+      await using history = historyAt(url.replace(/\/\/.*@/, '//writer:writer@'))
+      await expect(history.record(await runAt(0))).rejects.toMatchObject({
+        message: expect.stringContaining(
+          `only its owner, the role "${new URL(url).username}", can migrate it`,
+        ),
+      })
+      await using owned = await openHistory(url)
+      await owned.record(await runAt(1))
+      await history.record(await runAt(2))
+      const denied = `select tablename from pg_tables where schemaname = 'restate_preflight'
+        and not has_table_privilege('writer', schemaname || '.' || tablename, 'update')`
+      expect(await server().query(url, denied)).toEqual([])
+    })
+
+    it('is migrated and written by several processes at once under repeatable read', async () => {
+      const url = await createOld()
+      await execute(
+        url,
+        `alter database "${new URL(url).pathname.slice(1)}" set default_transaction_isolation = 'repeatable read'`,
+      )
+      await using parts = new AsyncDisposableStack()
+      const histories = [0, 1, 2, 3].map(() => parts.use(historyAt(url)))
+      const runs = await Promise.all(histories.map((_, index) => runAt(index)))
+      await Promise.all(
+        histories.map((history, index) => history.record(runs[index] ?? expect.unreachable())),
+      )
+      expect(await histories[0]?.clusters()).toHaveLength(1)
     })
 
     it('can come back without its data: the history is created again', async () => {
