@@ -20,8 +20,8 @@ it.skipIf(skip)(
     stopping.abort()
     await calls
     const run = async (...args: string[]) => {
-      const { stdout, exitCode } = await preflight([...args, '-s', cluster.addresses.join()])
-      return `${stdout.replaceAll(/\s+/g, ' ')} exit ${exitCode}`
+      const { stdout, stderr, exitCode } = await preflight([...args, '-s', cluster.addresses.join()])
+      return `${(stdout + stderr).replaceAll(/\s+/g, ' ')} exit ${exitCode}`
     }
 
     const [answer, found, gate] = await Promise.all([

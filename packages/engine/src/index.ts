@@ -119,3 +119,5 @@ export {
 export { canForbidRestarts } from './select/plan.ts'
 export { describeOtherCluster, selectCluster } from './waive/waiver-cluster.ts'
 export { withDeadline } from './with-deadline.ts'
+export { listChangedFindings } from './compare/compare-findings.ts'
+export { leftOutTexts } from './select/plan.ts'

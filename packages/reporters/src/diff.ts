@@ -43,7 +43,7 @@ export const diffMarkdown = (original: DiffReport, options: DiffOptions = {}): s
       : [`- **${title}:**`, ...lines.map((line) => `  - ${inline(line)}`)].join('\n'),
   )
   const blocks = [
-    `### ${inline(`Changes of ${report.after.cluster.name ?? 'the cluster'}`)}`,
+    `### ${inline(`Changes of ${report.cluster ?? report.after.cluster.name ?? 'the cluster'}`)}`,
     ...listWarnings(report).map(inline),
     items.join('\n'),
     ...listNotes(report).map(inline),
@@ -65,7 +65,10 @@ const titles: readonly (readonly [title: string, kinds: readonly ChangeKind[]])[
 const maxBriefLines = 3
 
 const listSections = (report: DiffReport, { isBrief = false }: DiffOptions): readonly Section[] => {
-  const { before, after, lines, outages, nodes } = report
+  const { before, after, lines, outages, nodes, period } = report
+  if (period?.isWatched === false) return [describePeriod(report, period)]
+  const describeGrade = ({ grade, takenAt }: DiffReport['before']): string =>
+    period === undefined || grade === null ? (grade ?? 'none') : `${grade} (${timeOf(takenAt)})`
   const ofOutages = (outages ?? [])
     .toSorted(
       (a, b) =>
@@ -73,9 +76,8 @@ const listSections = (report: DiffReport, { isBrief = false }: DiffOptions): rea
     )
     .map((event) => `${timeOf(event.since)}: ${eventText(event, event.lastSeenAt, namesOf(nodes))}`)
   const sections: readonly Section[] = [
-    ['From', [before.name]],
-    ['To', [after.name]],
-    ['Grade', [`${before.grade ?? 'none'} → ${after.grade ?? 'none'}`]],
+    ...listFrame(report),
+    ['Grade', [[before, after].map(describeGrade).join(' → ')]],
     ['Outages', outages?.length === 0 ? ['none recorded'] : ofOutages],
     ...titles.map(([title, kinds]): Section => [
       title,
@@ -84,13 +86,36 @@ const listSections = (report: DiffReport, { isBrief = false }: DiffOptions): rea
   ]
   return sections
     .filter(([, own]) => own.length > 0)
-    .map(([title, own]) => [title, isBrief && own.length > maxBriefLines ? shorten(own) : own])
+    .map(([title, own]) => [title, isBrief && own.length > maxBriefLines ? shorten(own, title) : own])
 }
 
-const shorten = (lines: readonly string[]): readonly string[] => [
-  ...lines.slice(0, maxBriefLines - 1),
-  `… and ${lines.length - maxBriefLines + 1} more (-v lists them)`,
+/** What was compared, or which time is summed up. */
+const listFrame = (report: DiffReport): readonly Section[] => {
+  const { before, after, period } = report
+  if (period === undefined)
+    return [
+      ['From', [before.name]],
+      ['To', [after.name]],
+    ]
+  return [describePeriod(report, period), ['Not watched', period.unwatched.map(describeSpan)]]
+}
+
+const describePeriod = ({ cluster }: DiffReport, period: Span): Section => [
+  'Period',
+  [`${cluster ?? 'the cluster'}, ${describeSpan(period)}`],
 ]
+
+type Span = { readonly since: string; readonly until: string }
+
+const describeSpan = ({ since, until }: Span): string => `${timeOf(since)} to ${timeOf(until)}`
+
+/** Releases are in the order of time, and the latest ones matter most. Other sections begin with what matters most. */
+const shorten = (lines: readonly string[], title: string): readonly string[] => {
+  const kept = maxBriefLines - 1
+  const left = lines.length - kept
+  if (title === 'Releases') return [`… ${left} earlier ones (-v lists them)`, ...lines.slice(-kept)]
+  return [...lines.slice(0, kept), `… and ${left} more (-v lists them)`]
+}
 
 const writeLine = ({ kind, outcome, text }: ChangeLine): string =>
   kind === 'finding' ? `${outcome}: ${text}` : text
@@ -104,8 +129,19 @@ const listWarnings = ({ sameCluster, before, after }: DiffReport): readonly stri
 const nameCluster = ({ cluster: { name, fingerprint } }: DiffReport['before']): string =>
   `${name ?? 'unnamed'} (fingerprint ${fingerprint})`
 
-const listNotes = ({ lines, omitted, routineChanges, notCompared }: DiffReport): readonly string[] => [
-  ...(lines.length === 0 ? ['There are no differences.'] : []),
+const listNotes = (report: DiffReport): readonly string[] =>
+  report.period?.isWatched === false
+    ? [`No run was recorded in this time, so nothing is known. The last one is ${report.after.name}.`]
+    : listOmissions(report)
+
+const listOmissions = ({
+  lines,
+  outages = [],
+  omitted,
+  routineChanges,
+  notCompared,
+}: DiffReport): readonly string[] => [
+  ...(lines.length === 0 && outages.length === 0 ? ['There are no differences.'] : []),
   ...(omitted === 0 ? [] : [`${counted(omitted, 'further difference')} cannot be listed.`]),
   ...(routineChanges === 0
     ? []

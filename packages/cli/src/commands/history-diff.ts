@@ -1,4 +1,5 @@
 import * as Args from '@oclif/core/args'
+import { exitCodes } from '@restate-preflight/engine'
 import { PreflightCommand } from '../running/base-command.ts'
 import { configFlags, formatFlag, outputFlags, recordFlags } from '../flags/flags.ts'
 import { recordedClusterFlags } from '../history/flags.ts'
@@ -10,7 +11,7 @@ const formats = ['pretty', 'markdown', 'json'] as const
 
 export default class HistoryDiff extends PreflightCommand {
   static override summary = 'Show what has changed in a time, or between two recorded runs.'
-  static override description = `Shows the grade then and now, outages, releases, upgrades, the nodes that came, went or restarted, and the findings that began or ended. With a time, it compares the last run with the last one before that time, or with the first report that is kept.`
+  static override description = `Shows the grade then and now, outages, releases, upgrades, the nodes that came, went or restarted, and the findings that began or ended. With a time, it sums up the runs of all profiles since then, and shows when none was recorded.\n\nExit codes: 0 the summary is shown, 3 no run was recorded in that time.`
   static override examples = [
     { description: 'Sum up the last week', command: '<%= config.bin %> history diff 7d' },
     '<%= config.bin %> history diff 7d -o markdown=week.md',
@@ -54,5 +55,6 @@ export default class HistoryDiff extends PreflightCommand {
       json: () => json(report),
     }
     for (const { format, file } of outputs) writeOutput(texts[format](file), file)
+    if (report.period?.isWatched === false) process.exitCode = exitCodes.inconclusive
   }
 }

@@ -101,6 +101,8 @@ export interface Finding {
   readonly warnsEarly?: true
   /** Set if it also ends when Restate deletes the calls that show it. */
   readonly canExpire?: true
+  /** Set if it reports a change since the previous run. The next run no longer has it, which does not mean that it is resolved. */
+  readonly isEvent?: true
   /** Set if it leaves open whether calls work. A run that it does not fail is then inconclusive. */
   readonly isInconclusive?: true
   /** Set if the finding has the higher severity of its consequences, and names them. */

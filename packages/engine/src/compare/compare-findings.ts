@@ -4,7 +4,7 @@ import type { Report } from '../report/report.ts'
 import type { Change } from './change.ts'
 
 /** The findings that have begun, changed or ended. Consequences and notes are left out. */
-export const compareFindings = (before: Report, after: Report): readonly Change[] => {
+export const listChangedFindings = (before: Report, after: Report): readonly Change[] => {
   const changes: Change[] = []
   const [findBefore, findAfter] = [indexFindings(before), indexFindings(after)]
   for (const now of after.findings.filter(isOpen)) {
@@ -16,7 +16,8 @@ export const compareFindings = (before: Report, after: Report): readonly Change[
     } else if (old.targets.length !== now.targets.length || listTargets(old) !== listTargets(now))
       changes.push(toChange(now, 'changed', old.summary, now.summary))
   }
-  for (const old of before.findings.filter(isOpen)) {
+  // The next run compares with a later state, so it cannot show that an event is over.
+  for (const old of before.findings.filter((one) => isOpen(one) && one.isEvent !== true)) {
     const now = findAfter(old)
     if (now === undefined || now.confirmation === 'transient')
       changes.push(toChange(old, wasChecked(old, after) ? 'resolved' : 'not checked', old.severity, null))

@@ -1,7 +1,7 @@
 import type { NameOf } from '@restate-preflight/core'
 import type { Report } from '../report/report.ts'
 import type { Change } from './change.ts'
-import { compareFindings } from './compare-findings.ts'
+import { listChangedFindings } from './compare-findings.ts'
 import { compareMetadata } from './compare-metadata.ts'
 import { compareOverview } from './compare-overview.ts'
 import { compareRegistry, type Registry } from './compare-registry.ts'
@@ -14,19 +14,26 @@ export interface ComparedState {
   readonly registry?: Registry | undefined
 }
 
+/** What the runs between two states have recorded. */
+export interface RecordedChanges {
+  /** They add the changes that neither state shows. */
+  readonly events: readonly Change[]
+  /** They replace those of the two reports. */
+  readonly findings: readonly Change[]
+}
+
 interface Comparison {
   readonly nameOf: NameOf
-  /** What the runs between the two states have recorded. It adds the changes that neither state shows. Default: nothing. */
-  readonly recorded?: readonly Change[] | undefined
+  readonly recorded?: RecordedChanges | undefined
 }
 
 /** What has changed between two states of a cluster. Things are matched by their identity, and one event is one change. */
 export const compareStates = (
   before: ComparedState,
   after: ComparedState,
-  { nameOf, recorded = [] }: Comparison,
+  { nameOf, recorded }: Comparison,
 ): readonly Change[] => {
-  const { releases = [], others = [] } = Object.groupBy(recorded, ({ kind }) =>
+  const { releases = [], others = [] } = Object.groupBy(recorded?.events ?? [], ({ kind }) =>
     kind === 'release' ? 'releases' : 'others',
   )
   // The first source of a change is the one with the most detail.
@@ -35,7 +42,8 @@ export const compareStates = (
     ...(before.registry && after.registry ? compareRegistry(before.registry, after.registry) : []),
     ...(before.contents && after.contents ? compareMetadata(before.contents, after.contents, nameOf) : []),
     ...(before.report && after.report ? compareOverview(before.report, after.report, nameOf) : []),
-    ...(before.report && after.report ? compareFindings(before.report, after.report) : []),
+    ...(recorded?.findings ??
+      (before.report && after.report ? listChangedFindings(before.report, after.report) : [])),
   ])
   const known = new Set(own.map(identify))
   const all = [...own, ...others.filter((change) => !known.has(identify(change)))]

@@ -2,7 +2,7 @@ import { agree, nodeNames } from '@restate-preflight/core'
 import { isNumberedAddress, isTokenAddress, withoutTokens } from '../redact/tokens.ts'
 import { reportSchemaVersion, type Report } from '../report/report.ts'
 import { type Change, countRoutine, rankChanges, toLines } from './change.ts'
-import { type ComparedState, compareStates } from './compare-states.ts'
+import { type ComparedState, compareStates, type RecordedChanges } from './compare-states.ts'
 import type { ComparedSide, DiffReport } from './difference.ts'
 
 /** One side of a comparison. */
@@ -10,26 +10,23 @@ export interface ComparedRun extends ComparedState {
   readonly name: string
   readonly kind: ComparedSide['kind']
   readonly report: Report
+  /** False if the grade of the report is not that of the cluster. Default true. */
+  readonly isGraded?: boolean
 }
 
 /** Further differences are counted, not listed. */
 const maxDifferences = 1000
 
 /** The report of `diff` and `history diff`. `recorded` are the changes that a history has between the two runs. */
-export const compare = (
-  before: ComparedRun,
-  after: ComparedRun,
-  recorded?: readonly Change[],
-): DiffReport => {
+export const compare = (before: ComparedRun, after: ComparedRun, recorded?: RecordedChanges): DiffReport => {
   const named = namesAreComparable(before.report, after.report)
   const nodes = named ? nodesOf(before, after) : []
   const nameOf = nodeNames(nodes.map(({ id, name }) => ({ key: id, name })))
   const silent = [before, after].filter(isSilent)
+  const isRecorded = new Set([...(recorded?.events ?? []), ...(recorded?.findings ?? [])])
   const changes = compareStates(before, after, { nameOf, recorded })
     .filter((change) => named || !isOnlyNaming(change))
-    .filter(
-      (change) => silent.length === 0 || change.kind === 'cluster' || recorded?.includes(change) === true,
-    )
+    .filter((change) => silent.length === 0 || change.kind === 'cluster' || isRecorded.has(change))
   const all = rankChanges(changes)
   const listed = all.slice(0, maxDifferences)
   return {
@@ -102,13 +99,13 @@ const addressesIn = ({ cluster, run }: Report): readonly string[] => [
   ...cluster.nodes.map(({ address }) => address),
 ]
 
-const sideOf = ({ name, kind, report }: ComparedRun): ComparedSide => ({
+const sideOf = ({ name, kind, report, isGraded = true }: ComparedRun): ComparedSide => ({
   name,
   kind,
   takenAt: report.run.startedAt,
   cluster: { name: report.cluster.name, fingerprint: report.cluster.fingerprint },
   verdict: report.verdict,
-  grade: report.grade.letter,
+  grade: isGraded ? report.grade.letter : null,
 })
 
 const sameCluster = (before: Report, after: Report): boolean | null => {

@@ -26,8 +26,18 @@ export interface ComparedSide {
   readonly takenAt: Instant
   readonly cluster: { readonly name: string | null; readonly fingerprint: string | null }
   readonly verdict: string
-  /** Null if the run has no grade. */
+  /** Null if the run has no grade. In a history, it is also null if the run has only selected some checks. */
   readonly grade: Letter | null
+}
+
+/** The time that a summary is about. */
+export interface ComparedPeriod {
+  readonly since: Instant
+  readonly until: Instant
+  /** False if no run was recorded in this time. Both sides are then the last run before it. */
+  readonly isWatched: boolean
+  /** The parts in which at least one of the usual runs is missing. */
+  readonly unwatched: readonly { readonly since: Instant; readonly until: Instant }[]
 }
 
 /** The differences between two reports, snapshots or clusters. Within a major version, fields are only added. */
@@ -47,6 +57,10 @@ export interface DiffReport {
   readonly routineChanges: number
   /** The outages that the runs in between have recorded. Only `history diff` sets it. */
   readonly outages?: readonly HistoryEvent[]
+  /** The name of the cluster in the configuration, or else its address. Only `history diff` sets it. */
+  readonly cluster?: string
+  /** Only `history diff` with a time sets it. */
+  readonly period?: ComparedPeriod
   /** Number of differences that are not listed. */
   readonly omitted: number
   /** What was not compared, and why. */

@@ -39,11 +39,19 @@ export const wholeRun = (first: Snapshot, all: readonly Snapshot[]): Snapshot =>
   }
 }
 
-/** Adds the facts whose previous values the check asks for to `compared`. */
-export const notingPrevious = (planned: PlannedCheck, compared: Set<string>): PlannedCheck => ({
+/** The IDs of the facts whose previous values were asked for, and of the checks that have asked. */
+export interface Compared {
+  readonly facts: Set<string>
+  readonly checks: Set<string>
+}
+
+/** Adds to `compared` when the check asks for a previous value. */
+export const notingPrevious = (planned: PlannedCheck, compared: Compared): PlannedCheck => ({
   ...planned,
   onRead: (_, { name, previous }) => {
     const fact = planned.check.facts[name]
-    if (previous && fact !== undefined) compared.add(fact.id)
+    if (!previous || fact === undefined) return
+    compared.facts.add(fact.id)
+    compared.checks.add(planned.check.id)
   },
 })

@@ -1,8 +1,8 @@
-import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { facts, type Finding, type Snapshot, valueOf } from '@restate-preflight/core'
 import { lifecycleOf } from '@restate-preflight/core/host'
 import type { Moment } from '../drive/decide.ts'
 import type { Timeline } from '../drive/timeline.ts'
-import { skipped } from '../judge/judged-check.ts'
+import { type JudgedCheck, skipped } from '../judge/judged-check.ts'
 import { draftReport } from '../report/build-report.ts'
 import { concludeReport } from '../report/conclude.ts'
 import { askAboutStep } from '../report/gate-step.ts'
@@ -20,12 +20,14 @@ export interface EndedRun {
   readonly found: RunFindings
   readonly timeline: Timeline
   readonly now: Moment
+  /** The IDs of the checks that have asked for a previous value. */
+  readonly comparingChecks: ReadonlySet<string>
 }
 
 /** Applies the waivers and the gate. `lateHistory` only changes the advice. */
 export const reportRun = (
   input: RunInput,
-  { found, timeline, now }: EndedRun,
+  { found, timeline, now, comparingChecks }: EndedRun,
   lateHistory?: BanHistory,
 ): Report => {
   const { plan, policy, waivers, tool } = input
@@ -61,8 +63,28 @@ export const reportRun = (
     ...(unread && { history: unread.history }),
     ...(readError === null && isFirstRecordedRun(input, snapshot) && { firstRecordedRun: true }),
   })
-  const asked = askAboutStep(draft, plan.ofStep ?? [], { gate: policy.gate, nowMs: now.nowMs }, snapshot)
+  const findings = markEvents(draft.findings, checks, comparingChecks)
+  const asked = askAboutStep(
+    { ...draft, findings },
+    plan.ofStep ?? [],
+    { gate: policy.gate, nowMs: now.nowMs },
+    snapshot,
+  )
   return concludeReport(asked, policy, { plan, nowMs: now.nowMs, abortedBy })
+}
+
+/** A finding that rests on the previous run is gone in the next one. The history keeps the comparison for bans, and for losses that can expire. */
+const markEvents = (
+  findings: readonly Finding[],
+  checks: readonly JudgedCheck[],
+  comparing: ReadonlySet<string>,
+): readonly Finding[] => {
+  const compared = checks.flatMap(({ check }) => (check.phase === 'compared' ? check.id : []))
+  return findings.map((finding) => {
+    const isKept = finding.keepNodesRunning === true || finding.canExpire === true
+    const isEvent = comparing.has(finding.check) || (compared.includes(finding.check) && !isKept)
+    return isEvent ? { ...finding, isEvent } : finding
+  })
 }
 
 /** A cluster that does not answer may only not have been recognized in the history. */

@@ -55,7 +55,7 @@ const advisesTrim = ({ check }: PlannedCheck): boolean =>
 /** One run: timeline → decide → waive → report. */
 const decideReport = (input: RunInput): Decide<Attempt, RunProgress> => {
   const { plan, policy, waivers, also = [], settleMs = 0 } = input
-  const compared = new Set<string>()
+  const compared = { facts: new Set<string>(), checks: new Set<string>() }
   const { ofStep = [] } = plan
   const planned = listChecksToRun(input)
   const needs = [
@@ -82,8 +82,8 @@ const decideReport = (input: RunInput): Decide<Attempt, RunProgress> => {
   return (timeline, now) => {
     const next = decide(timeline, now)
     if (next.kind === 'read') return { ...next, handOver: undefined }
-    const ended = { found: next.result, timeline, now }
-    const recording = recordingOf(next.result.first, next.result.rereads, compared)
+    const ended = { found: next.result, timeline, now, comparingChecks: compared.checks }
+    const recording = recordingOf(next.result.first, next.result.rereads, compared.facts)
     return done({ report: reportRun(input, ended), recording, ended })
   }
 }

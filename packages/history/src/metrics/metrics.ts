@@ -9,6 +9,7 @@ import {
 import { isCounted } from '@restate-preflight/core/host'
 import type { Member, NodeMetrics, U64 } from '@restate-preflight/core/model'
 import type { MetricReport, MetricUnit, NodeReport, Report, ServiceReport } from '@restate-preflight/engine'
+import { isPartialRun } from '../rules/partial-run.ts'
 import { trafficMetrics } from './traffic-metrics.ts'
 import { errorCodesIn } from './error-codes.ts'
 import { type LogReading, longestLogs, lsns } from './log-positions.ts'
@@ -68,7 +69,7 @@ const clusterMetrics = {
   grade: {
     title: 'grade of the cluster',
     unit: 'grade',
-    read: ({ report }) => report.grade.score,
+    read: ({ report }) => (isPartialRun(report) ? null : report.grade.score),
   },
   findings: {
     title: 'findings that count',

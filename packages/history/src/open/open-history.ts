@@ -19,7 +19,7 @@ import { readNumbers } from '../store/numbers.ts'
 import { pausesOf } from '../store/pauses.ts'
 import { followRun, periodsOf, savePeriods } from '../store/periods.ts'
 import { prune } from '../store/prune.ts'
-import { findRun, insertRun, listRuns, runsAfter, runsAt } from '../store/runs.ts'
+import { findRun, insertRun, listProfiles, listRuns, runsAfter, runsAt } from '../store/runs.ts'
 import { followMetadata } from '../rules/metadata-periods.ts'
 
 /**
@@ -54,6 +54,7 @@ const historyIn = (access: Access, { now = Date.now }: HistoryOptions): History 
         return id === undefined ? undefined : (await recordedClusters(db, now(), id))[0]
       }),
     runs: (id, query) => listOf(id, (db, { lastRunAt }) => listRuns(db, id, query, lastRunAt)),
+    profiles: (id) => read(({ db }) => listProfiles(db, id)),
     failures: (id, query) => listOf(id, (db, { lastRunAt }) => failuresOf(db, id, query, lastRunAt)),
     pauses: (id, query) => listOf(id, (db, { lastRunAt }) => pausesOf(db, id, query, lastRunAt)),
     runsAt: (id, times) => read(({ db }) => runsAt(db, id, times)),

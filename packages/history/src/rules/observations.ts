@@ -4,6 +4,9 @@ import { type NodeReport, outagesInReport, type Report } from '@restate-prefligh
 import { callObservationsOf, wouldShowOutage } from './call-observations.ts'
 import type { SubjectState, PeriodKind } from './period.ts'
 
+/** The value of a finding that reports a change. The next run no longer has it, which does not mean that it is resolved. */
+export const eventValue = 'event'
+
 /** All observations of a run. */
 export const observationsOf = (report: Report): readonly SubjectState[] => {
   const { cluster, findings } = report
@@ -36,7 +39,7 @@ export const observationsOf = (report: Report): readonly SubjectState[] => {
             ({
               kind: 'finding',
               subject,
-              value: '',
+              value: finding.isEvent === true ? eventValue : '',
               label: isCounted(finding) && !namesOutage(finding, report) ? finding.summary : '',
             }) as const,
         ),

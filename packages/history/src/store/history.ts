@@ -22,6 +22,8 @@ export interface History extends AsyncDisposable {
   find(identity: Identity): Promise<RecordedCluster | undefined>
   /** The newest runs first. `before` continues an earlier list. */
   runs(cluster: number, query: RunsQuery): Promise<readonly RecordedRun[]>
+  /** The profiles of the runs that still have their report. */
+  profiles(cluster: number): Promise<readonly string[]>
   /** The times in which no run was recorded, the earliest first. */
   pauses(cluster: number, query: PausesQuery): Promise<readonly RunGap[]>
   /** The times in which the runs of a profile failed, the earliest first. */

@@ -76,6 +76,10 @@ export const basesOf = (db: Queries, cluster: number) =>
     .where('base', 'is', null)
     .where('report', 'is not', null)
 
+/** Each report has a base with the same profile. */
+export const listProfiles = async (db: Queries, cluster: number): Promise<readonly string[]> =>
+  (await basesOf(db, cluster).select('profile').distinct().execute()).map(({ profile }) => profile)
+
 /** The newest runs until a time. */
 export const listRuns = (
   db: Queries,

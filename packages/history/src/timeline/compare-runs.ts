@@ -5,12 +5,17 @@ import {
   compare,
   type ComparedRun,
   type DiffReport,
+  listChangedFindings,
   type Report,
   toRelease,
 } from '@restate-preflight/engine'
+import { knownAt } from '../rules/follow.ts'
 import { identityOf } from '../rules/identity.ts'
+import { isPartialRun } from '../rules/partial-run.ts'
+import type { Period } from '../rules/period.ts'
 import type { History } from '../store/history.ts'
 import { eventsOf, hasOwnEvent, type TimedEvent } from './events.ts'
+import { listFindingChanges } from './finding-changes.ts'
 
 /** What has changed between two recorded runs, with what the runs in between have seen. */
 export const compareRuns = async (history: History, before: Report, after: Report): Promise<DiffReport> => {
@@ -19,16 +24,34 @@ export const compareRuns = async (history: History, before: Report, after: Repor
   if (later === undefined || earlier?.id !== later.id || from > until)
     return compare(toSide(before), toSide(after))
   const periods = await history.periods(later.id, { from })
-  // A registration is an event of the first run that saw it, whatever the clock of the server says.
-  const events = eventsOf(periods, 0).filter(({ runAt }) => runAt > from && runAt <= until)
-  const outages = events
+  const known = periods.filter(({ since }) => since <= until).map((period) => knownAt(period, until))
+  return { ...compareOverTime(before, after, { periods: known, from }), cluster: later.name }
+}
+
+/** The differences between two reports, with the events that these periods have after `from`. */
+export const compareOverTime = (
+  before: Report,
+  after: Report,
+  { periods, from }: { readonly periods: readonly Period[]; readonly from: number },
+): DiffReport => {
+  const all = eventsOf(periods, 0)
+  const outages = all
     .filter(({ kind, value }) => kind === 'outage' || (kind === 'cluster' && unavailable.includes(value)))
     .map(({ runAt: _, ...event }) => ({ ...event, run: null }))
   const knewServices = before.cluster.services?.registrations !== undefined
-  const recorded = events.filter(
-    ({ kind, since }) => kind !== 'deployment' || knewServices || Date.parse(since) > from,
+  // A registration is an event of the first run that saw it, whatever the clock of the server says.
+  const events = all.filter(
+    ({ kind, since, runAt }) =>
+      runAt > from && (kind !== 'deployment' || knewServices || Date.parse(since) > from),
   )
-  return { ...compare(toSide(before), toSide(after), recorded.flatMap(toChange)), outages }
+  const findings = listFindingChanges(periods, from, {
+    compared: listChangedFindings(before, after),
+    reports: [before, after],
+  })
+  return {
+    ...compare(toSide(before), toSide(after), { events: events.flatMap(toChange), findings }),
+    outages,
+  }
 }
 
 /** The same as the list at the end of an audit. */
@@ -46,6 +69,7 @@ const toSide = (report: Report): ComparedRun => ({
   name: `run ${report.run.id.slice(0, 8)} (${secondOf(report.run.endedAt)})`,
   kind: 'report',
   report,
+  isGraded: !isPartialRun(report),
 })
 
 /** The two reports show the versions, the restarts and the voters. */

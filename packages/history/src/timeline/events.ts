@@ -6,6 +6,7 @@ import {
   type MetadataEvent,
 } from '@restate-preflight/engine'
 import { registrationIn } from '../rules/call-observations.ts'
+import { eventValue } from '../rules/observations.ts'
 import type { Period, PeriodKind } from '../rules/period.ts'
 import { parsed } from '../rules/pack.ts'
 
@@ -38,7 +39,8 @@ export const eventsOf = (periods: readonly Period[], from: number): readonly Tim
     } else if (kind === 'finding') {
       const node = nodeOf(period)
       const isKnown = node !== null && troubled.has(`${node} ${since}`)
-      if (period.label !== '' && !isKnown) events.push(eventOf(kind, period, period.label))
+      const shown = value === eventValue ? { ...period, until: since, ended: since } : period
+      if (period.label !== '' && !isKnown) events.push(eventOf(kind, shown, period.label))
     } else if (before !== undefined && before.value !== value) {
       events.push({ ...eventOf(kind, period, value), before: before.value })
     }

@@ -134,7 +134,10 @@ export const listStepsToHandOver = (situation: Modelled): readonly ActionDraft[]
     })
   if (voting.length > 0)
     steps.push({
-      text: `End the vote of ${listNodes(voting, parts.nameOf)} in the metadata store:`,
+      text: `End the vote of ${listNodes(
+        voting.map(({ id }) => id),
+        parts.nameOf,
+      )} in the metadata store:`,
       command: restatectl('metadata-server', 'remove-node', joinIds(voting)),
     })
   const [first] = steps
