@@ -92,11 +92,11 @@ describe('the text of several findings', () => {
   })
 
   it.each([
-    ['{key} on {node}.', 'n1 (N2) lost b (and 1 similar case)b on n1 (N2). a on n2 (N1).'],
-    ['It is gone.', 'n1 (N2) lost b (and 1 similar case)Also: n2 (N1) lost a. It is gone.'],
+    ['{key} on {node}.', 'n1 (N2) lost b, and 1 similar caseb on n1 (N2). a on n2 (N1).'],
+    ['It is gone.', 'n1 (N2) lost b, and 1 similar caseAlso: n2 (N1) lost a. It is gone.'],
     [
       'First. {key} on {node}. Last.',
-      'n1 (N2) lost b (and 1 similar case)First. b on n1 (N2). a on n2 (N1). Last.',
+      'n1 (N2) lost b, and 1 similar caseFirst. b on n1 (N2). a on n2 (N1). Last.',
     ],
   ])('otherwise has one case in the title, and all in the details: %s', (details, expected) => {
     const lost = [

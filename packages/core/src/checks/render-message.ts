@@ -92,7 +92,7 @@ export const fillMessage = (
     render(rest, values),
   ]
   return {
-    summary: others.length === 0 ? title : `${title} (and ${counted(others.length, 'similar case')})`,
+    summary: others.length === 0 ? title : `${title}, and ${counted(others.length, 'similar case')}`,
     details: paragraphs.filter((text) => text !== '').join(' '),
     impact: render(impact, values),
     steps,
