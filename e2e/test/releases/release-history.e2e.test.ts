@@ -9,6 +9,7 @@ import { release } from './release.ts'
 describe.each([
   ['history-3', 'eac1d46e402a8d2c'],
   ['history-4', '9f6ffcd84ae2c146'],
+  ['history-5', '0f803cbb2d9170e1'],
 ])('the frozen %s', (folder, checksum) => {
   const files = release(folder)
 

@@ -8,15 +8,22 @@ import {
 } from '@restate-preflight/engine'
 import { type History, registrationsIn, samplesOf, serviceIn } from '@restate-preflight/history'
 import type { LiveCluster } from './live.ts'
-import { type PastOutage, recordedOf, toPastOutage } from './timeline.ts'
+import {
+  listOutageTimes,
+  type MarkedOutage,
+  type PastOutage,
+  recordedOf,
+  toPastOutage,
+  toStatePeriod,
+} from './timeline.ts'
 import { type Trend, trendOf } from './trend.ts'
 
 /** The calls of a service over time, and the registrations of all deployments. */
 export interface ServicePast {
   readonly trends: readonly Trend[]
   readonly registrations: readonly RegistrationReport[]
-  /** The outages of the service and of the whole cluster, for at least a day back. */
-  readonly outages: readonly PastOutage[]
+  /** The outages of the service and of the whole cluster. */
+  readonly outages: readonly MarkedOutage[]
   /** The last report of each recent outage of the service that has ended. Restate forgets the error of a call once a retry succeeds. */
   readonly outageReports: readonly Report[]
   /** The outage of the service, or of the whole cluster, that has ended last. It is searched for at least a day back. */
@@ -53,6 +60,7 @@ export const servicePastOf = async (
     from: Math.min(from, recorded.lastRunAt - dayMs),
     kinds: ['outage'],
   })
+  const states = await history.periods(recorded.id, { from, kinds: ['cluster'] })
   const own = outages.filter((period) => serviceIn(period) === service || !isServiceOutage(period.subject))
   const recent = own.filter(
     (period) => serviceIn(period) === service && (period.ended ?? 0) > recorded.lastRunAt - windowMs,
@@ -64,7 +72,7 @@ export const servicePastOf = async (
   const outageReports = []
   for (const run of runs.values()) outageReports.push(await history.report(run))
   return {
-    outages: own.map(toPastOutage),
+    outages: listOutageTimes({ outages: own.map(toPastOutage), states: states.map(toStatePeriod) }),
     outageReports: outageReports.filter((report) => report !== null),
     lastOutage: own
       .filter(({ ended }) => ended !== null)

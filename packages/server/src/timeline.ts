@@ -191,15 +191,15 @@ const pastIn = async (
       ? []
       : (await history.failures(id, { from, profile: report.run.profile })).map(intervalOf),
   outages: (await history.periods(id, { from, kinds: ['outage'] })).map(toPastOutage),
-  states: (await history.periods(id, { from, kinds: ['cluster', 'node'] })).map(
-    ({ subject, value, since, until, ended }) => ({
-      node: subject || null,
-      state: value,
-      since: instantOf(since),
-      lastSeenAt: instantOf(until),
-      until: ended === null ? null : instantOf(ended),
-    }),
-  ),
+  states: (await history.periods(id, { from, kinds: ['cluster', 'node'] })).map(toStatePeriod),
+})
+
+export const toStatePeriod = ({ subject, value, since, until, ended }: Period): StatePeriod => ({
+  node: subject || null,
+  state: value,
+  since: instantOf(since),
+  lastSeenAt: instantOf(until),
+  until: ended === null ? null : instantOf(ended),
 })
 
 export const toPastOutage = (period: Period): PastOutage => ({
@@ -219,7 +219,10 @@ const intervalOf = ({ since, until }: RunGap): Interval => ({
 })
 
 /** The times to mark in a chart: the outages of the cluster and of its services, and those in which no node answered. */
-export const listOutageTimes = ({ outages, states }: Past): readonly MarkedOutage[] => [
+export const listOutageTimes = ({
+  outages,
+  states,
+}: Pick<Past, 'outages' | 'states'>): readonly MarkedOutage[] => [
   ...outages,
   ...states
     .filter(({ state }) => state === 'no-contact')

@@ -7,7 +7,7 @@ import type { TestBackend } from '../backends.ts'
 import { minute, runAt } from '../runs.ts'
 
 /** What a run makes of the calls of Cart/add: the minute of the first bad one, and what becomes of them. */
-type Sighting = readonly [since: number, result: 'retried' | 'stuck' | 'slow'] | null
+type Sighting = readonly [since: number, result: 'retried' | 'stuck' | 'slow', share?: number] | null
 
 const symptoms = { retried: 'fail', stuck: 'are stuck', slow: 'are slow' } as const
 
@@ -15,8 +15,11 @@ const reportAt = async (at: number, sighting: Sighting): Promise<Report> => {
   const { report } = await runAt(at)
   const scope = report.scope && { ...report.scope, services: { status: 'examined' as const } }
   if (sighting === null) return { ...report, scope }
-  const [since, result] = sighting
-  const text = { problem: `all calls to Cart/add ${symptoms[result]}`, effect: 'For 10 s. 3 calls wait.' }
+  const [since, result, share = 1] = sighting
+  const text = {
+    problem: `${share === 1 ? 'all' : 'many'} calls to Cart/add ${symptoms[result]}`,
+    effect: 'For 10 s. 3 calls wait.',
+  }
   const outage: OutageReport = {
     kind: 'handler',
     ...text,
@@ -24,8 +27,8 @@ const reportAt = async (at: number, sighting: Sighting): Promise<Report> => {
     since: instantOf(minute(since)),
     service: 'Cart',
     handler: 'add',
-    affectsAll: true,
-    level: result === 'slow' ? { result: 'late', share: 1, slowMs: 8_000 } : { result, share: 1 },
+    ...(share === 1 && { affectsAll: true }),
+    level: result === 'slow' ? { result: 'late', share: 1, slowMs: 8_000 } : { result, share },
   }
   const impact = { ...report.cluster.impact, ...text }
   return { ...report, scope, cluster: { ...report.cluster, impact, outages: [outage] } }
@@ -58,7 +61,7 @@ export const describeProblems = ({ newLocation }: TestBackend) =>
       const { outages, events, headlines } = await eachMinute(
         null,
         [0.5, 'retried'],
-        [1.9, 'stuck'],
+        [1.9, 'stuck', 0.98],
         [0.1, 'retried'],
         null,
       )
@@ -69,10 +72,16 @@ export const describeProblems = ({ newLocation }: TestBackend) =>
       )
     })
 
-    it('is named after its worst state, but a headline does not say that slow calls fail', async () => {
-      const { outages, headlines } = await eachMinute([0, 'slow'], [0, 'retried'], [0, 'slow'])
+    it('is named after its worst state, but a headline does not hide that it has become better', async () => {
+      const { outages, headlines } = await eachMinute(
+        [0, 'slow'],
+        [0, 'retried'],
+        [0, 'slow'],
+        [0, 'retried', 0.4],
+      )
       expect(outages).toEqual([['all calls to Cart/add fail', 0, null]])
       expect(headlines[2]).toContain('are slow')
+      expect(headlines[3]).toContain('many calls')
     })
 
     it.each([

@@ -24,7 +24,7 @@ interface News extends Pick<Incident, 'condition' | 'waived'> {
 /** Opens, changes or ends the incident of a schedule with an alert. */
 export const announce = (state: AlertState, watched: Watched, news: News): Transition => {
   const { change, condition, waived, content } = news
-  const times = condition === null ? endProblems(news.times, content.changedAt) : news.times
+  const times = change === 'resolved' ? endProblems(news.times, content.changedAt) : news.times
   const since = times.problems[0]?.since ?? content.changedAt
   const incident = incidentOf(state, watched.profile)
   const severity = condition?.severity ?? incident?.last.severity ?? 'medium'

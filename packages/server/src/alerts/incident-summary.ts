@@ -35,12 +35,13 @@ export const summarizeIncident = (
   const [last] = alerts
   const { incident: id, since, status } = last
   const open = state?.incidents.find((one) => one.last.incident === id)
-  const times = status === 'firing' ? open?.times : undefined
+  const isOpen = status === 'firing' || (last.change === 'waived' && open !== undefined)
+  const times = isOpen ? open?.times : undefined
   const problems = times?.problems ?? last.problems ?? []
-  const until = status === 'firing' ? ((times && findEnd(times)) ?? null) : (last.endedAt ?? last.changedAt)
+  const until = isOpen ? ((times && findEnd(times)) ?? null) : (last.endedAt ?? last.changedAt)
   const openMs = times === undefined ? now - Date.parse(since) : measureDuration(times, since, now)
-  const durationSeconds = status === 'firing' ? openMs / 1_000 : last.durationSeconds
-  const isPastWorst = until === null && last.answer !== last.problem
+  const durationSeconds = isOpen ? openMs / 1_000 : last.durationSeconds
+  const isPastWorst = status === 'firing' && until === null && last.answer !== last.problem
   return {
     id,
     alerts,

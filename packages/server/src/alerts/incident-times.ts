@@ -3,6 +3,7 @@
  * @packageDocumentation
  */
 
+import { isHiddenByWaiver } from '@restate-preflight/core/host'
 import {
   hasReadCalls,
   isServiceOutage,
@@ -178,12 +179,17 @@ const measure = (problems: readonly Problem[], from: number, to: number): number
 
 const isOngoing = ({ until }: Problem): boolean => until === null
 
-/** Whether a run could not have shown a problem, or has folded it under its cause. */
+/** Whether a problem that fails no gate goes on: the run could not have shown it, or shows it with a waiver or under its cause. */
 const isHidden = ({ kind, key }: Problem, report: Report): boolean => {
   if (key === unknownKey) return false
   if (report.cluster.lifecycle.state === 'no-contact') return true
-  if (kind === 'outage') return isServiceOutage(key) && !hasReadCalls(report)
+  if (kind === 'outage')
+    return (
+      outagesInReport(report).map(outageKey).includes(key) || (isServiceOutage(key) && !hasReadCalls(report))
+    )
   const outcome = report.checks.find(({ id }) => key.startsWith(`${id}/`))?.outcome
-  const folded = report.findings.filter(({ causedBy }) => causedBy !== null).flatMap(subjectsOf)
-  return outcome === 'unknown' || outcome === 'error' || folded.includes(key)
+  const uncounted = report.findings.filter(
+    (finding) => finding.causedBy !== null || isHiddenByWaiver(finding),
+  )
+  return outcome === 'unknown' || outcome === 'error' || uncounted.flatMap(subjectsOf).includes(key)
 }

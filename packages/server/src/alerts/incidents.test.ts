@@ -144,11 +144,24 @@ describe('an incident', () => {
       seen(down(), 'N5'),
     )
     expect(changes).toBe('- opened waived - - worse waived resolved')
+    expect(alerts.map(({ endedAt }) => endedAt)).toEqual([
+      undefined,
+      undefined,
+      undefined,
+      undefined,
+      alerts[4]?.changedAt,
+    ])
     expect(alerts[1]).toMatchObject({
       status: 'resolved',
       answer: 'shop: n5 (N5) does not answer (waived by ops until 2999-01-01 00:00:00 UTC)',
       waivers: [{ id: 'repair', owner: 'ops', reason: 'its disk is replaced' }],
     })
+  })
+
+  it('that is waived is not continued by another problem', async () => {
+    const [n5, both] = [down('N5'), down('N4', 'N5')]
+    const { changes } = await play(seen(n5), seen(n5), seen(n5, 'N5'), seen(both, 'N5'), seen(both, 'N5'))
+    expect(changes).toBe('- opened waived - opened')
   })
 
   it('stays firing if a waiver covers only a part of it', async () => {

@@ -9,6 +9,7 @@ import {
   alertConditionOf,
   failsByChange,
   problemsIn,
+  unknownCondition,
   waivedProblems,
   whyOverlooked,
 } from './condition.ts'
@@ -87,8 +88,13 @@ export const afterRun = (
 
 /** An outage can grow without an alert. The title of its incident then grows with it. */
 const updateIncident = (incident: Incident, record: ProblemRecord): Incident => {
-  const { last, condition } = incident
-  const before = incident.times ?? (condition === null ? noTimes : restoreTimes(condition, last, record))
+  const { last, waived } = incident
+  const condition = incident.condition ?? {
+    ...unknownCondition(last.severity),
+    isBlind: false,
+    problems: waived,
+  }
+  const before = incident.times ?? restoreTimes(condition, last, record)
   const times = updateFromRecord(before, record)
   let problem = last.problem ?? last.answer
   for (const [index, { title }] of before.problems.entries())

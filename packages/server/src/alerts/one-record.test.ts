@@ -122,7 +122,7 @@ it('gives a cluster that recovers while serve is down one start and one duration
 it('says why an alert is more severe than its finding, and what changed before it without the incident itself', async () => {
   await using serve = await play({}, { N5: 60 }, {}, { N1: 180 })
   const { text } = await serve.read(serve.alerts[0]?.link ?? '')
-  expect(text).toContain('The alert is critical because calls are affected.')
+  expect(text).toContain('The alert is critical, like every alert about an outage.')
   const changes = /What changed just before(.*) Messages/u.exec(text)?.[1]
   expect(changes).toContain('Jan 5, 12:01:00 UTC n5 (N5) was unreachable for at most 1 min')
   expect(changes).not.toContain('n1')
@@ -158,4 +158,11 @@ it('continues an incident of an earlier release with the times that the history 
   }))
   for (let minute = 6; minute <= 34; minute++) await serve.check(60 * minute)
   expect(serve.alerts.at(-1)).toMatchObject({ change: 'resolved', since: second(134), durationSeconds: 166 })
+})
+
+it('gives the finding about a handler the start of its outage', async () => {
+  await using serve = await play({}, { Cart: 20 }, { Cart: 110 })
+  expect((await serve.history().report('run-120'))?.findings).toMatchObject([
+    { history: { since: second(20) } },
+  ])
 })

@@ -43,6 +43,17 @@ const timeline: DashboardTimeline = {
   })),
 }
 
+it('has the nodes in the order of their names, in the table and in the timeline', async () => {
+  const nodes = ['c', 'a', 'b'].map((name, index) => ({ id: `N${index + 1}`, name, restarts: 0 }))
+  const { cluster, ...rest } = await clusterOf('shop', failing())
+  const named = cluster.report.cluster.nodes.map((node, index) => ({ ...node, ...nodes[index] }))
+  const report = { ...cluster.report, cluster: { ...cluster.report.cluster, nodes: named } }
+  const page = clusterPage({ ...rest, cluster: { ...cluster, report }, timeline: { ...timeline, nodes } })
+  const table = /id="nodes".*?<tbody>(.*?)<\/tbody>/su.exec(page)?.[1]
+  expect(table?.match(/(?<=\()N\d/gu)).toEqual(['N2', 'N3', 'N1'])
+  expect(page.match(/(?<=id="lane-node-)N\d/gu)).toEqual(['N2', 'N3', 'N1'])
+})
+
 it('names the worst problem in the title', async () => {
   const rows = [await clusterOf('mail', failing()), await clusterOf('shop')].map(({ summary }) => ({
     summary,

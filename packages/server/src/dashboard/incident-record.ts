@@ -116,5 +116,15 @@ export const messagesSection = (alerts: readonly Alert[], hasReports: boolean): 
   )
 }
 
-export const eventsSection = ({ during }: IncidentPast, cluster: string): Markup | null =>
-  during.events.length === 0 ? null : section('events', 'Events', eventList(printable(during), cluster))
+/** What else happened during an incident. */
+export const eventsSection = (
+  { during }: IncidentPast,
+  { problems, worst }: IncidentSummary,
+): Markup | null => {
+  const events = during.events.filter(
+    ({ since, value }) => !problems.some((one) => one.since === since && one.title === value),
+  )
+  return events.length === 0
+    ? null
+    : section('events', 'Events', eventList(printable({ ...during, events }), worst.cluster))
+}

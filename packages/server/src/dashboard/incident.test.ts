@@ -42,6 +42,7 @@ it('links all formats to one page, which follows the incident to its end', { tim
   )
   const { pathname } = new URL(link)
   expect(await server.text(pathname)).toContain(`href="/clusters/shop/runs/${run}"`)
+  expect(await server.text(pathname)).toContain('/checks/test/alive?cluster=shop&amp;message=silent')
   expect(await server.text('/alerts')).toContain(`href="${pathname}"`)
   expect(await server.text('/clusters/shop')).toContain(`href="${pathname}">incident`)
   expect((await fetch(link.slice(0, -1))).status).toBe(404)

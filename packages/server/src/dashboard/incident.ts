@@ -69,7 +69,7 @@ export const incidentPage = (input: IncidentPage): DashboardPage => {
     ${explainDelay(input)} ${section('advice', 'What to do', advice)}
     ${findings.length > 0 ? explainSeverity(alerts[0].severity, findings) : [foundSection(worst), explainSeverity(worst.severity, worst.findings)]}
     ${problemsSection(incident)} ${watched === undefined ? null : changesSection(past, watched.cluster.name)}
-    ${messagesSection(alerts, watched !== undefined)} ${past && eventsSection(past, worst.cluster)}`,
+    ${messagesSection(alerts, watched !== undefined)} ${past && eventsSection(past, incident)}`,
   }
 }
 
@@ -100,9 +100,9 @@ const explainSeverity = (
 ): Markup | null =>
   severity !== 'critical' || findings.length === 0 || findings.some((one) => one.severity === 'critical')
     ? null
-    : html`<p id="severity" class="faint">
-        The alert is critical because calls are affected. A finding has the severity of its check, which is
-        the same with or without an outage.
+    : html`<p id="severity" class="banner">
+        The alert is critical, like every alert about an outage. A finding keeps its own severity, which the
+        gate compares with <code>--fail-on</code>.
       </p>`
 
 const describeOpen = ({

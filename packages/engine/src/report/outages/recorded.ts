@@ -1,4 +1,5 @@
-import { elapsed } from '@restate-preflight/core/host'
+import type { Finding } from '@restate-preflight/core'
+import { capitalized, elapsed } from '@restate-preflight/core/host'
 import { outageKey } from '../outages-in-report.ts'
 import type { Report } from '../report.ts'
 import type { OutageReport } from './outage-report.ts'
@@ -12,13 +13,13 @@ interface RecordedOutage {
 }
 
 /**
- * Gives the outages of handlers the start and the symptom that a history has. A single run takes both from the calls that describe the
+ * Gives the outages of handlers, and the findings that name them, the start and the title that a history has. A single run takes both from the calls that describe the
  * outage best, and these change, for example between failing calls and the calls that wait for their keys.
  */
 export const withRecordedOutages = (report: Report, recorded: readonly RecordedOutage[]): Report => {
   const { cluster, run } = report
-  const { impact, services } = cluster
-  if (cluster.outages === undefined) return report
+  const { impact, services, outages: seen } = cluster
+  if (seen === undefined) return report
   const restate = <Text extends Pick<OutageReport, 'problem' | 'effect'>>(
     text: Text,
     outage: OutageReport,
@@ -28,23 +29,33 @@ export const withRecordedOutages = (report: Report, recorded: readonly RecordedO
     const age = elapsed(Date.parse(run.endedAt) - Date.parse(own.since))
     return {
       ...text,
-      problem: text.problem.replace(symptom, (now) => symptom.exec(own.title)?.[0] ?? now),
+      problem: keepWords(text.problem, own.title, outage),
       effect: text.effect.replace(/^For [^.]*\./u, `For ${age}.`),
     }
   }
-  const outages = cluster.outages.map((outage): OutageReport => {
+  const outages = seen.map((outage): OutageReport => {
     const since = recorded.find(({ key }) => key === outageKey(outage))?.since
     return outage.since === null || since === undefined ? outage : { ...restate(outage, outage), since }
   })
-  const titles = new Map(cluster.outages.map(({ problem }, index) => [problem, outages[index]?.problem]))
+  const titles = new Map(seen.map(({ problem }, index) => [problem, outages[index]?.problem]))
   const retitle = <Row extends { readonly problem: string | null }>(row: Row): Row => ({
     ...row,
     problem: titles.get(row.problem ?? '') ?? row.problem,
   })
-  const [first] = cluster.outages
+  const findings = report.findings.map((finding): Finding => {
+    const named = outages[seen.findIndex(({ problem }) => capitalized(problem) === finding.summary)]
+    if (named?.since == null || finding.history === undefined) return finding
+    return {
+      ...finding,
+      summary: capitalized(named.problem),
+      history: { ...finding.history, since: named.since },
+    }
+  })
+  const [first] = seen
   const { traffic } = services ?? {}
   return {
     ...report,
+    findings,
     cluster: {
       ...cluster,
       outages,
@@ -67,5 +78,15 @@ export const withRecordedOutages = (report: Report, recorded: readonly RecordedO
   }
 }
 
+/** Words the problem of a run like the recorded title, unless the handler does clearly better now. */
+const keepWords = (problem: string, title: string, { level }: OutageReport): string => {
+  const worded = problem.replace(symptom, (now) => symptom.exec(title)?.[0] ?? now)
+  const isStillAll = title.startsWith('all ') && (level?.share ?? 0) >= nearlyAll
+  return isStillAll ? worded.replace(/^many /u, 'all ') : worded
+}
+
 /** The two ways in which `handlerProblem` says that calls do not succeed. Slow calls still do, so their words are kept. */
 const symptom = / (?:fail|are stuck)$/u
+
+/** The newest calls of a handler do not count as bad yet, so its share moves around 1. */
+const nearlyAll = 0.9
