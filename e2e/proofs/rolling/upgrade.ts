@@ -82,22 +82,25 @@ const observe = async (what: string, upgrade: (cluster: LocalCluster) => Promise
   return { losses, blocked }
 }
 
-/** Runs the plan. If it is refused, first runs the plan that the refusal names. */
-const follow = async (cluster: LocalCluster, to: string): Promise<void> => {
-  const plan = [cliPath, 'plan', 'upgrade', '--to', to, '-s', cluster.addresses.join(',')]
+/** Runs the plan. If it is refused, first runs the plan that the refusal names. The delayed sends are all from before, so they can be accepted. */
+const follow = async (cluster: LocalCluster, to: string, accept: readonly string[] = []): Promise<void> => {
+  const plan = [cliPath, 'plan', 'upgrade', '--to', to, '-s', cluster.addresses.join(','), ...accept]
   const { stdout } = await execa(process.execPath, [...plan, '-o', 'json'], {
     reject: false,
     timeout: 120_000,
   })
   const { stoppedBy, nextSteps } = JSON.parse(stdout) as {
     readonly stoppedBy: string | null
-    readonly nextSteps: readonly { readonly command?: string }[]
+    readonly nextSteps: readonly { readonly text: string; readonly command?: string }[]
   }
   if (stoppedBy !== null) {
     console.log(`plan upgrade --to ${to}: ${stoppedBy}`)
+    if (nextSteps.at(-1)?.text.endsWith('--accept delayed-sends') === true && accept.length === 0)
+      return follow(cluster, to, ['--accept', 'delayed-sends'])
     const first = /plan upgrade --to (\S+)/.exec(nextSteps[0]?.command ?? '')?.[1]
     if (first === undefined) throw new Error('the refusal names no other plan')
     await follow(cluster, first)
+    return follow(cluster, to, accept)
   }
   const version = serverVersions.find((one) => one === to)
   if (version === undefined) throw new Error(`Restate ${to} is not installed`)
