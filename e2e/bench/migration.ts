@@ -1,5 +1,6 @@
 /**
  * Measures how long a partition is unavailable while Restate 1.8 migrates its calls. It fails above the estimate of `plan upgrade`.
+ * Before that, it times `can-i upgrade` with and without the scan for delayed sends.
  *
  *   npm run bench -- migration [--calls 100000 --partitions 1]
  *
@@ -11,6 +12,8 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { releases } from '@restate-preflight/core/helpers'
 import { developerAt, startCluster } from '@restate-preflight/local-cluster'
+import { cliPath } from '@restate-preflight/local-cluster/harness'
+import { execa } from 'execa'
 import { printFigures } from './goals/goals.ts'
 import { complete, serveLoad } from './outcomes/load.ts'
 
@@ -56,6 +59,17 @@ const restart = async (version: '1.7.12' | '1.8.1', migrations: number): Promise
   console.log([...(await ended()), `load: ${loadavg()[0]?.toFixed(1)}`].map((line) => `  ${line}`).join('\n'))
   return tookMs
 }
+
+const ask = async (...flags: readonly string[]): Promise<string> => {
+  const question = ['can-i', 'upgrade', 'n1', '--to', '1.8.1', '--downtime', '1h', '-s', node.address]
+  const { durationMs, exitCode } = await execa(process.execPath, [cliPath, ...question, ...flags], {
+    reject: false,
+  })
+  return `${(durationMs / 1_000).toFixed(1)} s (exit code ${exitCode})`
+}
+
+for (let round = 0; round < 3; round++)
+  console.log(`can-i upgrade: ${await ask()}, without the scan ${await ask('--accept', 'delayed-sends')}`)
 
 const plainMs = await restart('1.7.12', 0)
 const migratingMs = await restart('1.8.1', partitions)
