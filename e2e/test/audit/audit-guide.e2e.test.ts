@@ -85,7 +85,9 @@ it('keeps the history of a CI job in its cache', async () => {
     (await preflight(['history'], { cwd: second, env })).stdout.match(/ failed .* audit$/gm),
   ).toHaveLength(2)
   const weekly = (await recipe('history diff')).split('restate-preflight ')[1]?.trim().split(' ') ?? []
-  expect((await preflight(weekly, { cwd: second, env })).stdout).toMatch(/^- \*\*Grade:\*\* [A-F] → [A-F]$/m)
+  expect((await preflight(weekly, { cwd: second, env })).stdout).toMatch(
+    /^- \*\*Grade:\*\* [A-F] \(.+\) → [A-F] \(.+\)$/m,
+  )
 })
 
 interface Job {

@@ -32,7 +32,7 @@ it.skipIf(skip)(
     expect(answer).toMatch(/Not now.*wait for the disk of n3.* exit 4$/)
     expect(found).toMatch(/MEDIUM The disk of n3 /)
     expect(gate).toMatch(
-      /HIGH If another node stops, writes wait for the disk of n3 .*can-i restart N3.* exit 1$/,
+      /HIGH If another node stops, writes wait for the disk of n3 .*restart of n3 .* itself.*can-i restart N\d.* exit 1$/,
     )
     expect(await run('can-i', 'stop', 'n3', '--wait', '2m')).toMatch(/ exit 0$/)
   },

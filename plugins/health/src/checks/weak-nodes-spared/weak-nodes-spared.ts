@@ -28,13 +28,14 @@ export const weakNodesSpared = defineCheck({
   messages: {
     slow: {
       summary: 'If another node stops, writes wait for the {part} of {node}',
-      details: 'It takes {time}, and is needed without {others}.',
+      details: 'It takes {time}, and is needed if {others|this node|one of these nodes} stops: {others}.',
       impact: 'Each step of a call would take that long, until the stopped node is back.',
       fix,
     },
     stuck: {
       summary: 'If another node stops, the metadata store needs {node}, which is stuck',
-      details: 'It applies no entries, and is needed without {others}.',
+      details:
+        'It applies no entries, and is needed if {others|this node|one of these nodes} stops: {others}.',
       impact: 'The metadata store would accept no writes, so partitions would get no new leader.',
       fix,
     },
