@@ -4,6 +4,7 @@
  *
  *   npm run proof -- kubernetes [--short]
  *   npm run proof -- kubernetes --scenario NAME [--scenario NAME]      only these scenarios of kubernetes/days
+ *   npm run proof -- kubernetes --shared-account …                     all controllers of Kubernetes use one account
  *
  * The exit code is 2 if a pod stopped unsafely with the guard, and 1 for any other failure.
  */
@@ -21,8 +22,16 @@ import { days } from './kubernetes/days/index.ts'
 import { announce, guardLog, stageOn } from './kubernetes/stage.ts'
 import { proveStops } from './kubernetes/stops.ts'
 
-const { short: isShort, scenario: named } = parseArgs({
-  options: { short: { type: 'boolean', default: false }, scenario: { type: 'string', multiple: true } },
+const {
+  short: isShort,
+  scenario: named,
+  'shared-account': sharesAccount,
+} = parseArgs({
+  options: {
+    short: { type: 'boolean', default: false },
+    scenario: { type: 'string', multiple: true },
+    'shared-account': { type: 'boolean', default: false },
+  },
 }).values
 const chosen = (named ?? (isShort ? ['hung-nodes', 'lost-features'] : [...days.keys()])).map((name) => {
   const day = days.get(name)
@@ -40,7 +49,7 @@ await enterOwnNamespaces()
 
 // Connections to pods that are gone would keep the process alive for another half minute.
 using _ending = { [Symbol.dispose]: () => void setTimeout(() => process.exit(), 1_000).unref() }
-await using kubernetes = await startKubernetes()
+await using kubernetes = await startKubernetes({ hasControllerAccounts: !sharesAccount })
 announce(`Kubernetes runs, with its logs in ${kubernetes.folder}`)
 const stage = await stageOn(kubernetes)
 await using service = await serveCounter()

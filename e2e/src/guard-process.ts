@@ -84,7 +84,7 @@ export const guardAccess = (namespace: string): readonly object[] => {
     rule('', 'pods', ['get', 'list', 'patch']),
     rule('', 'events', ['create']),
     rule('', 'configmaps', ['get', 'update'], 'restate-guard'),
-    rule('', 'configmaps', ['create']),
+    rule('', 'configmaps', ['create', 'list']),
     rule('', 'namespaces', ['get'], namespace),
     rule('apps', 'statefulsets', ['get'], 'restate'),
     rule('policy', 'poddisruptionbudgets', ['list']),

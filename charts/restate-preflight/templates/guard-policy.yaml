@@ -40,13 +40,15 @@ spec:
       expression: >-
         !variables.isPod ||
         request.name.matches('^{{ .Values.restate.statefulSet }}-[0-9]+$') && variables.new.spec == variables.old.spec
-    - message: The guard may change nothing of its webhook but caBundle and the path.
+    - message: The guard may change nothing of its webhook but caBundle and the path, and may only add its first rules.
       expression: >-
         variables.isPod || size(variables.new.webhooks) == size(variables.old.webhooks) &&
         variables.new.webhooks.all(new, variables.old.webhooks.exists(old,
-        {{- range list "rules" "namespaceSelector" "objectSelector" "matchConditions" "matchPolicy" "failurePolicy" "sideEffects" "timeoutSeconds" "admissionReviewVersions" "clientConfig.?url" "clientConfig.?service.?name" "clientConfig.?service[?'namespace']" "clientConfig.?service.?port" }}
+        {{- range list "namespaceSelector" "objectSelector" "matchConditions" "matchPolicy" "failurePolicy" "sideEffects" "timeoutSeconds" "admissionReviewVersions" "clientConfig.?url" "clientConfig.?service.?name" "clientConfig.?service[?'namespace']" "clientConfig.?service.?port" }}
         new.?{{ . }} == old.?{{ . }} &&
         {{- end }}
+        (new.?rules == old.?rules || !has(old.rules) && new.rules.all(rule, rule.scope == 'Namespaced' &&
+        rule.resources.all(name, name in ['pods', 'pods/eviction', 'statefulsets', 'statefulsets/scale']))) &&
         new.name == old.name))
 ---
 apiVersion: admissionregistration.k8s.io/v1

@@ -2,7 +2,7 @@
 {{- $name := printf "%s-guard" (include "preflight.name" .) }}
 {{- $globalName := include "preflight.globalName" . }}
 {{- $statefulSet := .Values.restate.statefulSet }}
-{{- /* The guard fills `caBundle` and `path`. */}}
+{{- /* The guard fills `caBundle`, `path`, and the `rules` of the first webhook. Without rules, it blocks nothing. */}}
 {{- $client := dict "service" (dict "name" $name "namespace" .Release.Namespace "port" 9443) }}
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
@@ -25,10 +25,12 @@ webhooks:
     namespaceSelector:
       matchLabels:
         kubernetes.io/metadata.name: {{ .Release.Namespace | quote }}
-    rules:
-      - { apiGroups: [''], apiVersions: [v1], resources: [pods], operations: [DELETE], scope: Namespaced }
-      - { apiGroups: [''], apiVersions: [v1], resources: [pods/eviction], operations: [CREATE], scope: Namespaced }
-      - { apiGroups: [apps], apiVersions: [v1], resources: [statefulsets, statefulsets/scale], operations: [UPDATE], scope: Namespaced }
+    {{- /* An upgrade must not remove the rules from a guard that has run, which it would if an earlier revision had them. */}}
+    {{- range (lookup "admissionregistration.k8s.io/v1" "ValidatingWebhookConfiguration" "" $globalName).webhooks }}
+    {{- if and (eq .name (include "preflight.webhookName" $)) .rules (dig "clientConfig" "service" "path" "" .) }}
+    rules: {{ toJson .rules }}
+    {{- end }}
+    {{- end }}
     # An Eviction and a Scale have no labels, so an objectSelector cannot choose. With these conditions, a guard that is down blocks nothing
     # else, also not its own pods.
     matchConditions:
@@ -64,6 +66,12 @@ webhooks:
           request.operation != 'DELETE' || !has(oldObject.status.conditions) || !oldObject.status.conditions.exists(c,
           c.type == 'DisruptionTarget' && c.status == 'True' && has(c.reason) &&
           c.reason in ['DeletionByPodGC', 'DeletionByTaintManager', 'DeletionByDeviceTaintManager', 'TerminationByKubelet'])
+      # The deletion of a namespace removes its pods as a collection, and also the guard and its Role. This recognizes it under any account.
+      - name: is-not-namespace-deletion
+        expression: >-
+          has(request.name) && request.name != '' ||
+          authorizer.serviceAccount('{{ .Release.Namespace }}', '{{ $name }}').group('').resource('configmaps')
+          .namespace('{{ .Release.Namespace }}').name('{{ $name }}').check('update').allowed()
   # The guard tests with a dry run that the API server reaches it. Only its own request has this label.
   - name: self-test.{{ include "preflight.webhookName" . }}
     admissionReviewVersions: [v1]

@@ -77,6 +77,10 @@ rules:
   - apiGroups: ['']
     resources: [events]
     verbs: [create]
+  # To see the approvals of the guards of other StatefulSets.
+  - apiGroups: ['']
+    resources: [configmaps]
+    verbs: [list]
   - apiGroups: ['']
     resources: [configmaps]
     resourceNames: [{{ include "preflight.name" . }}-guard]

@@ -73,7 +73,7 @@ describe.skipIf((noKubernetes ?? noHelm) !== undefined)('the pods of the chart',
       const namespace = `upgraded-${isServerSide}`
       const upgrade = () =>
         kubernetes.run(
-          `helm upgrade --install restate-preflight "${chartFolder}" --values "${values}" --set image.repository=image -n ${namespace} --server-side=${isServerSide}`,
+          `helm upgrade --install restate-preflight "${chartFolder}" --values "${values}" --set image.repository=image,guard.failurePolicy=Fail,guard.mode=enforce -n ${namespace} --server-side=${isServerSide}`,
         )
       const values = join(repository, 'e2e/fixtures/releases/c7e92b09/chart-values.yaml')
       const filled = () =>
@@ -82,11 +82,17 @@ describe.skipIf((noKubernetes ?? noHelm) !== undefined)('the pods of the chart',
       expect(await upgrade()).toMatch(
         /WARNING: The StatefulSet restate has one replica.+guard\.singleNode=allow/s,
       )
+      // No pod of the guard has run yet.
+      await upgrade()
+      await kubernetes.run(`kubectl delete pod restate-0 -n ${namespace} --dry-run=server`)
       const guard = await startPod(namespace, namespace, 0)
       const own = await filled()
       expect(own).toEqual([expect.stringMatching(/./), expect.stringMatching(/^\/validate\/\w{32}$/)])
       await upgrade()
       expect(await filled()).toEqual(own)
+      await expect(
+        kubernetes.run(`kubectl delete pod restate-0 -n ${namespace} --dry-run=server`),
+      ).rejects.toThrow('failed calling webhook')
       expect(guard.log().match(/Registered this pod/g)).toHaveLength(1)
     },
   )
@@ -175,6 +181,7 @@ describe.skipIf((noKubernetes ?? noHelm) !== undefined)('the pods of the chart',
         'set image pod/restate-0 restate=other': false,
         'patch pod restate-0 -p \'{"metadata": {"finalizers": ["a/b"]}}\'': false,
         [webhook('namespaceSelector', {})]: false,
+        [webhook('rules', [])]: false,
         [webhook('clientConfig/url', 'https://localhost:1')]: false,
       }
       const seen: Record<string, boolean> = {}

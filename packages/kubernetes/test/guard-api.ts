@@ -16,6 +16,8 @@ export interface GuardApi {
   readonly failing: Set<string>
   /** The paths in the configuration of the webhook. */
   readonly paths: Set<string>
+  /** The guards of other StatefulSets in the same namespace. */
+  readonly neighbors: GuardApi[]
   state(): State
 }
 
@@ -28,6 +30,7 @@ export const guardApi = (
   const patches: ApiRequest[] = []
   const failing = new Set<string>()
   const paths = new Set(['/validate/secret'])
+  const neighbors: GuardApi[] = []
   let stored: V1ConfigMap = {
     metadata: { resourceVersion: '0' },
     data: { 'state.json': JSON.stringify(state) },
@@ -44,6 +47,12 @@ export const guardApi = (
     'get statefulsets': (request) => owner ?? refuse(request, 404),
     'list poddisruptionbudgets': () => ({ items: [] }),
     'get configmaps': () => stored,
+    'list configmaps': () => ({
+      items: neighbors.map((other, index) => ({
+        metadata: { name: `other-${index}` },
+        data: { 'state.json': JSON.stringify(other.state()) },
+      })),
+    }),
     'update configmaps': (request) => {
       const next = request.body as V1ConfigMap
       if (next.metadata?.resourceVersion !== stored.metadata?.resourceVersion) refuse(request, 409)
@@ -61,6 +70,7 @@ export const guardApi = (
     patches,
     failing,
     paths,
+    neighbors,
     state: () => parseState(stored.data?.['state.json'] ?? '', 'restate-guard'),
   }
 }

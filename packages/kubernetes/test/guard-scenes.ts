@@ -76,6 +76,8 @@ export const verdictIn = ({
   const objects: Objects = {
     readAtMs: nowMs,
     state: { ...emptyState, approvals },
+    otherStates: new Map(),
+    otherPods: [],
     isNamespaceDeleted: false,
     statefulSet: statefulSet(),
     pods: [pod(0), pod(1), pod(2)],

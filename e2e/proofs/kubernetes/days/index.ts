@@ -1,3 +1,4 @@
+import { absentGuard } from './absent-guard.ts'
 import { crashingConfiguration } from './crashing-configuration.ts'
 import type { Day } from './day.ts'
 import { houseRules } from './house-rules.ts'
@@ -8,6 +9,7 @@ import { lostRegistry } from './lost-registry.ts'
 import { operatorObjects } from './operator.ts'
 import { operatorReplacement, operatorScaling } from './operator-scaling.ts'
 import { appliedTemplate, renewedCertificate } from './renewed-certificate.ts'
+import { twoStatefulSets } from './two-stateful-sets.ts'
 
 /** The days on which the guard or our advice must not become the outage, by their names for `--scenario`. Each has a new cluster. */
 export const days: ReadonlyMap<string, Day> = new Map([
@@ -21,6 +23,8 @@ export const days: ReadonlyMap<string, Day> = new Map([
   ['crashing-configuration', crashingConfiguration],
   ['renewed-certificate', renewedCertificate],
   ['applied-template', appliedTemplate],
+  ['absent-guard', absentGuard],
+  ['two-stateful-sets', twoStatefulSets],
   ['operator-objects', operatorObjects],
   ['operator-scaling', operatorScaling],
   ['operator-replacement', operatorReplacement],

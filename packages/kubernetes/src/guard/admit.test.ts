@@ -109,6 +109,51 @@ it('approves a pod once, however often the API server asks', async () => {
   expect([state().sequence, count('create events')]).toEqual([1, 1])
 })
 
+describe('the guards of two StatefulSets of one cluster', () => {
+  const startBoth = () => {
+    const [first, second] = [start(), start()]
+    first.neighbors.push(second)
+    second.neighbors.push(first)
+    return [first, second] as const
+  }
+
+  it('count the pod that the other one has approved as down', async () => {
+    const [first, second] = startBoth()
+    expect(await first.ask()).toEqual(allowed)
+    expect(await second.ask(deletion(pod(1).object))).toEqual(deniedWith('restate-0'))
+  })
+
+  it.for([0, 1, 2, 3, 5, 8, 13, 21])(
+    'approve one pod if the second request is %i steps later',
+    async (steps) => {
+      const [first, second] = startBoth()
+      const askLater = async () => {
+        for (let step = 0; step < steps; step++) await Promise.resolve()
+        return second.ask(deletion(pod(1).object))
+      }
+      const answers = await Promise.all([first.ask(), askLater()])
+      expect(answers.filter(({ isAllowed }) => isAllowed)).toHaveLength(1)
+      const approved = [first, second].map(({ state }) => state().approvals.length === 1)
+      expect(approved).toEqual(answers.map(({ isAllowed }) => isAllowed))
+    },
+  )
+
+  it('give no approval that they could not compare', async () => {
+    const [first, second] = startBoth()
+    first.neighbors.push({
+      ...second,
+      state: () => {
+        if (first.state().approvals.length > 0) throw new Error('the API server is gone')
+        return second.state()
+      },
+    })
+    expect((await first.ask()).isAllowed).toBe(false)
+    first.neighbors.pop()
+    expect(await second.ask(deletion(pod(1).object))).toEqual(deniedWith('restate-0'))
+    expect(first.state().approvals).toMatchObject([{ isPending: true }])
+  })
+})
+
 it('lets a pod go that would not start again, with a warning', async () => {
   const restate = cluster().change(facts.nodesConfiguration, (value) => ({
     ...value,

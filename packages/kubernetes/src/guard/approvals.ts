@@ -43,7 +43,7 @@ const repeatMs = 10_000
 /** Whether the pod has the latest approval, and got it seconds ago. */
 export const isJustApproved = ({ uid }: RestatePod, { approvals }: State, nowMs: number): boolean => {
   const last = approvals.at(-1)
-  return last?.uid === uid && Math.abs(nowMs - Date.parse(last.at)) < repeatMs
+  return last?.uid === uid && last.isPending !== true && Math.abs(nowMs - Date.parse(last.at)) < repeatMs
 }
 
 /** The names of the pods that count as down, even if their nodes still answer. */
@@ -54,4 +54,19 @@ export const stoppingPods = (facts: ApprovalFacts): readonly string[] => [
       .map(({ pod }) => pod),
     ...facts.pods.filter(({ terminating }) => terminating).map(({ name }) => name),
   ]),
+]
+
+/** The same for the pods of other StatefulSets. Their own guard ends their approvals, and the timeout covers a guard that is down. */
+export const listOtherStoppingPods = ({
+  otherStates,
+  otherPods,
+  readAtMs,
+  settings,
+}: Pick<Objects, 'otherStates' | 'otherPods' | 'readAtMs'> &
+  Pick<ApprovalFacts, 'settings'>): readonly string[] => [
+  ...[...otherStates.values()]
+    .flatMap(({ approvals }) => approvals)
+    .filter(({ at }) => readAtMs - Date.parse(at) < settings.approvalTimeoutMs)
+    .map(({ pod }) => pod),
+  ...otherPods.filter(({ terminating }) => terminating).map(({ name }) => name),
 ]

@@ -3,6 +3,7 @@ import { instantOf, toErrorRecord } from '@restate-preflight/core/host'
 import type { RestatePod } from '../restate-pods.ts'
 import type { AdmissionRequest } from './admission.ts'
 import { isJustApproved } from './approvals.ts'
+import { approveIfUnchanged } from './approve.ts'
 import { type Attempt, type Change, claimedChange, readChange } from './change.ts'
 import type { Guard, GuardSettings } from './guard.ts'
 import { judge, judgeAlone } from './judge.ts'
@@ -81,7 +82,7 @@ const resultOf = ({ outcome }: GuardVerdict, { mode }: GuardSettings): GuardDeci
 /** A part of the time between our deadline and the timeout of the webhook. */
 const lastWriteMs = 500
 
-/** Judges again if another pod was approved meanwhile, here or by another replica. So approvals are given one at a time, without a lock. */
+/** Judges again if another pod was approved meanwhile, here, by another replica or by another guard. So approvals are given one at a time, without a lock. */
 const judgeInTurn = async (
   guard: Guard,
   change: Change,
@@ -98,9 +99,8 @@ const judgeInTurn = async (
     )
     if (!attempt.isDryRun) await rememberWeakMembers(guard, objects?.state, weakMembers, signal)
     if (verdict.outcome !== 'safe' || pod === null) return verdict
-    const approve = (state: State) =>
-      state.sequence === objects?.state.sequence ? withApproval(state, entryFor(guard, pod)) : null
-    if (await changeState(guard, approve, signal)) return verdict
+    if (objects !== null && (await approveIfUnchanged(guard, entryFor(guard, pod), objects, signal)))
+      return verdict
   }
 }
 

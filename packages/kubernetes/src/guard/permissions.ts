@@ -36,6 +36,7 @@ export const checkPermissions = async (
   await demand([
     ...['get', 'list', 'patch'].map((verb) => ({ verb, resource: 'pods' })),
     ...['get', 'update'].map((verb) => ({ verb, resource: 'configmaps', name: state })),
+    { verb: 'list', resource: 'configmaps' },
     { verb: 'create', resource: 'events' },
     { verb: 'get', resource: 'namespaces', name: namespace },
     { verb: 'get', group: 'apps', resource: 'statefulsets', name: statefulSet },

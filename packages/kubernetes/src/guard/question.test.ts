@@ -24,6 +24,8 @@ const member = (name: string, details: Partial<Membership['nodes'][number]> = {}
 const see = (membership: Partial<Membership>, more: Partial<WithNodes> = {}): WithNodes => ({
   readAtMs: nowMs,
   state: emptyState,
+  otherStates: new Map(),
+  otherPods: [],
   isNamespaceDeleted: false,
   statefulSet: statefulSet(),
   pods: [pod(0), pod(1), pod(2)],

@@ -1,5 +1,5 @@
 import type { Member, Membership } from '@restate-preflight/maintenance'
-import { stoppingPods } from './approvals.ts'
+import { listOtherStoppingPods, stoppingPods } from './approvals.ts'
 import type { Change } from './change.ts'
 import { annotations, type GuardSettings } from './guard.ts'
 import type { Objects } from './objects.ts'
@@ -35,7 +35,9 @@ export const leavingPods = (seen: WithNodes): readonly string[] => {
 
 export const questionFor = (seen: WithNodes): GuardQuestion => {
   const nodes = registeredIn(leavingPods(seen), seen)
-  const alreadyDown = registeredIn(stoppingPods(seen), seen).filter((name) => !nodes.includes(name))
+  const stopping = [...stoppingPods(seen), ...listOtherStoppingPods(seen)]
+  const withAllPods = { ...seen, pods: [...seen.pods, ...seen.otherPods] }
+  const alreadyDown = registeredIn(stopping, withAllPods).filter((name) => !nodes.includes(name))
   if (isRemoval(seen.change, seen)) return { step: 'remove', nodes, alreadyDown }
   const isAlone = seen.membership.nodes.filter(({ isRegistered }) => isRegistered).length === 1
   return { step: isAlone && seen.settings.singleNode === 'allow' ? 'restart' : 'stop', nodes, alreadyDown }

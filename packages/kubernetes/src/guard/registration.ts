@@ -9,6 +9,7 @@ import type { Certificate } from './certificate.ts'
 import { certificateOfPod, matchesRegistration, withRegistration } from './client-config.ts'
 import type { Guard } from './guard.ts'
 import { reportUnreachable } from './self-test.ts'
+import { webhookRules } from './webhook-rules.ts'
 
 /** The ValidatingWebhookConfiguration that a guard maintains. */
 export interface ManagedWebhook {
@@ -34,7 +35,7 @@ const pauseMs = 2_000
 const tidyAfterMs = 20_000
 
 /**
- * Keeps the certificate and the path in the webhook until the signal fires. A chart cannot: without access to the cluster, as in Argo CD, it
+ * Keeps the rules, the certificate and the path in the webhook until the signal fires. A chart cannot keep the last two: without access to the cluster, as in Argo CD, it
  * would create new ones each time. Each pod has its own key, and is trusted before it gets requests, so a renewal leaves no gap.
  */
 export const keepRegistered = async (
@@ -61,7 +62,9 @@ export const keepRegistered = async (
       cert = certificate.cert
     }
     const registration = { pod, cert, secretPath }
-    const isComplete = webhooks.every(({ clientConfig }) => matchesRegistration(clientConfig, registration))
+    const isComplete = webhooks.every(
+      ({ rules, clientConfig }) => rules !== undefined && matchesRegistration(clientConfig, registration),
+    )
     // One pause after the write, so that all API servers have seen it.
     if (isComplete) {
       isKnown = true
@@ -72,6 +75,7 @@ export const keepRegistered = async (
     const { items } = await api.request<V1PodList>({ verb: 'list', resource: 'pods', namespace, signal })
     const wanted = webhooks.map((webhook) => ({
       ...webhook,
+      rules: webhook.rules ?? webhookRules,
       clientConfig: withRegistration(webhook.clientConfig, registration, items),
     }))
     if (!isDeepStrictEqual(wanted, webhooks))
@@ -82,7 +86,7 @@ export const keepRegistered = async (
     if (isKnown)
       await reportUnreachable(
         guard,
-        `The webhook ${name} had lost the certificate or the path of ${pod}, so pods may have stopped unchecked. It has them again.`,
+        `The webhook ${name} had lost the certificate or the path of ${pod}, or its rules, so pods may have stopped unchecked. It has them again.`,
       )
   }
 

@@ -1,4 +1,4 @@
-import type { V1ConfigMap } from '@kubernetes/client-node'
+import type { V1ConfigMap, V1ConfigMapList } from '@kubernetes/client-node'
 import { hasStatus } from '../api-error.ts'
 import type { Guard } from './guard.ts'
 import { getObject } from './get-object.ts'
@@ -6,12 +6,37 @@ import { emptyState, parseState, type State } from './state.ts'
 
 const key = 'state.json'
 
+/** The guards of a namespace find each other's states by these labels, which the chart also sets. */
+const labels = { 'app.kubernetes.io/name': 'restate-preflight', 'app.kubernetes.io/component': 'guard' }
+
 /**
  * Reads the shared state. It is empty until the first decision.
  * @throws PreflightError RP1271, or RP2501 to RP2504.
  */
 export const readState = async (guard: Guard, signal: AbortSignal): Promise<State> =>
   stateIn(await readConfigMap(guard, signal))
+
+/**
+ * Reads the states of the other guards in the namespace, by the names of their ConfigMaps.
+ * @throws PreflightError RP1271, or RP2501 to RP2504.
+ */
+export const readOtherStates = async (
+  { api, settings }: Guard,
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, State>> => {
+  const labelSelector = Object.entries(labels)
+    .map(([name, value]) => `${name}=${value}`)
+    .join()
+  const { items } = await api.request<V1ConfigMapList>({
+    verb: 'list',
+    resource: 'configmaps',
+    namespace: settings.namespace,
+    query: { labelSelector },
+    signal,
+  })
+  const others = items.filter(({ metadata }) => metadata?.name !== settings.state)
+  return new Map(others.map((configMap) => [configMap.metadata?.name ?? '', stateIn(configMap)]))
+}
 
 /**
  * Changes the shared state. Kubernetes refuses the write if another one came first, and `change` then gets the newer state. If it returns
@@ -30,7 +55,8 @@ export const changeState = async (
     const next = change(stateIn(stored))
     if (next === null) return false
     // The metadata has the version that was read, and the labels of a chart.
-    const body = { metadata: { name }, ...stored, data: { ...stored?.data, [key]: JSON.stringify(next) } }
+    const metadata = { name, ...stored?.metadata, labels: { ...stored?.metadata?.labels, ...labels } }
+    const body = { ...stored, metadata, data: { ...stored?.data, [key]: JSON.stringify(next) } }
     const write = stored === null ? ({ verb: 'create' } as const) : ({ verb: 'update', name } as const)
     try {
       await guard.api.request({ ...write, resource: 'configmaps', namespace, body, signal })

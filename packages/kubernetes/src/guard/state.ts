@@ -7,6 +7,8 @@ const entrySchema = z.object({
   at: z.iso.datetime(),
   /** For an approval: when the node of the next pod was first seen to serve. */
   servesAt: z.optional(z.iso.datetime()),
+  /** For an approval: it is not given yet, because another guard may have approved a pod at the same time. */
+  isPending: z.optional(z.literal(true)),
 })
 
 const weakMemberSchema = z.object({

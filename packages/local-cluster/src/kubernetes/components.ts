@@ -57,7 +57,10 @@ export const firstComponents = (folder: string): readonly ComponentCommand[] => 
   ],
 ]
 
-export const laterComponents = (folder: string): readonly ComponentCommand[] => {
+export const laterComponents = (
+  folder: string,
+  hasControllerAccounts: boolean,
+): readonly ComponentCommand[] => {
   const kubeconfig = `--kubeconfig=${folder}/kubeconfig`
   const alone = ['--leader-elect=false', '--secure-port=0']
   return [
@@ -67,8 +70,8 @@ export const laterComponents = (folder: string): readonly ComponentCommand[] => 
       ...alone,
       `--root-ca-file=${folder}/ca.crt`,
       `--service-account-private-key-file=${folder}/accounts.key`,
-      // Webhooks then see which controller asks, as in other clusters.
-      '--use-service-account-credentials',
+      // Webhooks then see which controller asks, as in most clusters.
+      `--use-service-account-credentials=${hasControllerAccounts}`,
       `--flex-volume-plugin-dir=${folder}/plugins`,
     ],
     ['kube-scheduler', kubeconfig, ...alone],

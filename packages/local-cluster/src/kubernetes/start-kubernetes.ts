@@ -20,7 +20,7 @@ import { containerdOf, firstWorker, kubeletOf, writeWorkerSettings } from './wor
 export type Kubernetes = KubernetesClient & AsyncDisposable
 
 /** Starts Kubernetes. Call `enterOwnNamespaces` first, which also ends the components when the program ends. */
-export const startKubernetes = async (): Promise<Kubernetes> => {
+export const startKubernetes = async ({ hasControllerAccounts = true } = {}): Promise<Kubernetes> => {
   if (!isInOwnNamespaces()) throw new Error('Kubernetes only starts after enterOwnNamespaces()')
   const folder = await mkdtemp(join(tmpdir(), 'preflight-kubernetes-'))
   const client = clientOf(folder)
@@ -33,7 +33,7 @@ export const startKubernetes = async (): Promise<Kubernetes> => {
   for (const component of firstComponents(folder)) start(component, folder)
   await client.kubectlUntilItWorks('get', '--raw', '/readyz')
   await client.addImage(pause())
-  for (const component of laterComponents(folder)) start(component, folder)
+  for (const component of laterComponents(folder, hasControllerAccounts)) start(component, folder)
   start(kubeletOf(worker), worker.folder)
   await client.kubectlUntilItWorks('wait', '--for=condition=Ready', `node/${worker.name}`)
   return {

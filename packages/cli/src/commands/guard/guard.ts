@@ -39,7 +39,7 @@ The guard runs in the Kubernetes cluster, and connects to the pods directly. Ctr
     }),
     'manage-webhook': Flags.boolean({
       description:
-        'add a secret path to --webhook, and a new certificate unless --cert-dir has one; test that it works',
+        'add a secret path to --webhook, rules unless it has some, and a new certificate unless --cert-dir has one; test that it works',
       dependsOn: ['webhook'],
     }),
     webhook: Flags.string({
