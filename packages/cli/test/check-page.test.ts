@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises'
 import { defineCheck, definePlugin, facts } from '@restate-preflight/core'
 import { describe, expect, it } from 'vitest'
 import { builtinPlugins } from '../src/plugins/builtin-plugins.ts'
@@ -17,6 +18,13 @@ describe('the page of a check', () => {
     expect(await checkPage(plugins, 'one/told')).toMatch(
       /^# one\/told\n\nIt holds\.\n\n(?:\|.*\n)+\nOptions: none\.\n\nText\.\n$/,
     )
+  })
+
+  it('names its file if that is missing', async () => {
+    const plugin = definePlugin('one', [check('one/new')], {
+      page: () => readFile('/nowhere/new.md', 'utf8'),
+    })
+    expect(await checkPage([plugin], 'one/new')).toMatch(/^# one\/new\n[^]*is missing: `\/nowhere\/new\.md`/)
   })
 
   it.each(Object.entries(builtinPlugins))(

@@ -66,7 +66,7 @@ export {
   standingOf,
   standings,
 } from './checks/standing.ts'
-export { collectorsOf, pluginApiVersion, pluginDefect } from './checks/plugin.ts'
+export { collectorsOf, pluginApiVersion, pluginDefect, readPage } from './checks/plugin.ts'
 export { fillMessage, renderMessage } from './checks/render-message.ts'
 export { isStandardSchema } from './checks/standard-schema.ts'
 export { hasResults } from './cluster/broken-paths.ts'

@@ -1,4 +1,4 @@
-import type { Check, Plugin } from '@restate-preflight/core'
+import { type Check, list, type Plugin } from '@restate-preflight/core'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
@@ -22,6 +22,10 @@ export const docs = (check: Check, page: string | undefined): readonly string[] 
   page === undefined
     ? [`${check.id} has no page`]
     : textProblems(check, page).map((problem) => `${check.id}: ${problem}`)
+
+/** What to write for a check whose page does not exist yet. */
+export const describeMissingPage = ({ id }: Check, file: string): string =>
+  `${id} has no page. Create ${file}, with the title "# ${id}" and the sections ${list(headings.map((heading) => `"## ${heading}"`))}.`
 
 /** Checks that a hand-written page starts with `# TITLE`. This line is replaced with a header when the page is shown. */
 export const titleProblems = (title: string, page: string): readonly string[] => {

@@ -3,6 +3,7 @@ import { type Plugin, PreflightError } from '@restate-preflight/core'
 import {
   acceptPlugin,
   collectorsOf,
+  readPage,
   refuseDuplicateChecks,
   resolveOptions,
 } from '@restate-preflight/core/host'
@@ -10,7 +11,7 @@ import { validRange } from 'semver'
 import { built, type Input } from './check-table.ts'
 import type { TestRunner } from './check-tester.ts'
 import { faults } from './faults.ts'
-import { docs } from './pages.ts'
+import { describeMissingPage, docs } from './pages.ts'
 import { sampleClusters } from './sample-clusters.ts'
 import { stability } from './stability.ts'
 
@@ -48,7 +49,9 @@ export const testPlugin = (
       // Plugins without pages are usually for a single team.
       if (plugin.page === undefined) return
       it('has a complete documentation page', async () => {
-        assert.deepEqual(docs(check, await plugin.page?.(check.id)), [])
+        const { text, missingFile } = await readPage(plugin, check.id)
+        if (missingFile !== undefined) assert.fail(describeMissingPage(check, missingFile))
+        assert.deepEqual(docs(check, text), [])
       })
     })
   }

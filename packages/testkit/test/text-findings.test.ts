@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises'
 import { defineCheck, definePlugin, facts } from '@restate-preflight/core'
 import { expect, it } from 'vitest'
 import { clusterBuilder, type CheckTable } from '../src/index.ts'
@@ -42,4 +43,17 @@ it('refuses a case without findings, and options that the check does not have', 
 it('accepts a plugin without pages', async () => {
   const failures = await failuresOf((runner) => testPlugin(runner, definePlugin('sample', [enoughNodes])))
   expect(failures).toEqual([])
+})
+
+it('names the page that a check lacks', async () => {
+  const page = (): Promise<string> => readFile('/nowhere/enough-nodes.md', 'utf8')
+  const plugin = definePlugin('sample', [enoughNodes], { page })
+  expect(await failuresOf((runner) => testPlugin(runner, plugin))).toEqual([
+    {
+      name: 'has a complete documentation page',
+      text: expect.stringContaining(
+        'sample/enough-nodes has no page. Create /nowhere/enough-nodes.md, with',
+      ) as string,
+    },
+  ])
 })

@@ -1,14 +1,15 @@
 import { nearestWord } from '@restate-preflight/config'
 import { PreflightError, type Plugin } from '@restate-preflight/core'
-import { composeCheckPage, pluginOf } from '@restate-preflight/core/host'
+import { composeCheckPage, pluginOf, readPage } from '@restate-preflight/core/host'
 
 /** The documentation of a check as Markdown; null if no plugin has this check. */
 export const checkPage = async (plugins: readonly Plugin[], id: string): Promise<string | null> => {
   const check = plugins.flatMap(({ checks }) => checks).find((each) => each.id === id)
   if (check === undefined) return null
   const plugin = plugins.find(({ namespace }) => namespace === pluginOf(id))
-  const text = await plugin?.page?.(id)
-  return readablePage(composeCheckPage(check, text ?? ''))
+  const { text = '', missingFile } = await readPage(plugin, id)
+  const note = missingFile === undefined ? '' : `\n\nThe page of this check is missing: \`${missingFile}\``
+  return readablePage(`${composeCheckPage(check, text).trimEnd()}${note}`)
 }
 
 /** The ids of all checks. */

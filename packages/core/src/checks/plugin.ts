@@ -53,6 +53,19 @@ export const definePlugin = (
     apiVersion: pluginApiVersion,
   })
 
+/** The page of a check. If its plugin reads it from a file that does not exist, the result names that file. */
+export const readPage = async (
+  plugin: Plugin | undefined,
+  checkId: string,
+): Promise<{ readonly text?: string | undefined; readonly missingFile?: string }> => {
+  try {
+    return { text: await plugin?.page?.(checkId) }
+  } catch (error) {
+    if (isRecord(error) && error['code'] === 'ENOENT') return { missingFile: String(error['path']) }
+    throw error
+  }
+}
+
 /** The collectors of the custom facts that a plugin uses, without duplicates. */
 export const collectorsOf = (checks: readonly Check[]): readonly Collector[] => {
   const used = checks.flatMap(({ facts }) => Object.values(facts).flatMap((fact) => collectorOf(fact) ?? []))
