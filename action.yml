@@ -102,6 +102,9 @@ inputs:
   skip:
     description: Skip these checks, separated by commas.
     default: ''
+  service:
+    description: With pre-deploy, the services that you release, separated by commas. Findings of custom checks about other services only warn.
+    default: ''
   fail-on:
     description: Lowest severity that fails the gate (low, medium, high, critical or never).
     default: ''
@@ -227,6 +230,7 @@ runs:
         INPUT_PROFILE: ${{ inputs.profile }}
         INPUT_SELECT: ${{ inputs.select }}
         INPUT_SKIP: ${{ inputs.skip }}
+        INPUT_SERVICE: ${{ inputs.service }}
         INPUT_FAIL_ON: ${{ inputs.fail-on }}
         INPUT_FAIL_ON_UNKNOWN: ${{ inputs.fail-on-unknown }}
         INPUT_TIMEOUT: ${{ inputs.timeout }}

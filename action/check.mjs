@@ -37,6 +37,7 @@ const flags = Object.entries({
   FROM: 'from',
   SELECT: 'select',
   SKIP: 'skip',
+  SERVICE: 'service',
   FAIL_ON: 'fail-on',
   FAIL_ON_UNKNOWN: 'fail-on-unknown',
   TIMEOUT: 'timeout',

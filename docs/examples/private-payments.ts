@@ -9,7 +9,7 @@ export const paymentsPrivate = defineCheck({
     for (const { name, isPublic } of facts.services) {
       if (!name.startsWith('Payment') || !isPublic) continue
       report(`${name} can be called through the ingress`, {
-        key: name,
+        service: name,
         fix: [
           `Set \`ingressPrivate: true\` in the options of ${name}, so that each release is private.`,
           `Until that release, run \`restate services config patch ${name} --public false\`.`,

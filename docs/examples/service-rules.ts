@@ -7,9 +7,13 @@ export const serviceRules = defineCheck({
   facts: { services: facts.services },
   run({ facts, report }) {
     for (const { name, metadata, journalRetention } of facts.services) {
-      if (metadata?.['owner'] === undefined) report(`${name} has no owner`, { key: `${name} owner` })
+      if (metadata?.['owner'] === undefined)
+        report(`${name} has no owner`, { service: name, key: `${name} owner` })
       if (restateDurationMs(journalRetention ?? '0s') < restateDurationMs('2h'))
-        report(`${name} keeps its journals for less than two hours`, { key: `${name} journals` })
+        report(`${name} keeps its journals for less than two hours`, {
+          service: name,
+          key: `${name} journals`,
+        })
     }
   },
 })

@@ -13,6 +13,8 @@ const ofSettings: { readonly [name: string]: string } = {
   RESTATE_PREFLIGHT_OUTPUT:
     'output formats of `check` and `gate`, separated by commas: FORMAT or FORMAT=FILE, for example `pretty,json=report.json`; see [formats](formats.md)',
   RESTATE_PREFLIGHT_SELECT: 'run only these checks, separated by commas: ID, glob, plugin or tag:NAME',
+  RESTATE_PREFLIGHT_SERVICE:
+    'the services that you release, separated by commas; profiles other than pre-deploy ignore it',
   RESTATE_PREFLIGHT_SKIP: 'skip these checks, separated by commas',
 }
 

@@ -1,12 +1,9 @@
-/** Tries each cell of the table of exceptions in the reference of custom checks. */
-import { mkdtemp, readFile, writeFile } from 'node:fs/promises'
+/** Tries from which severity each kind of rule stops each command. */
+import { mkdtemp, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { simulate } from '@restate-preflight/testkit/simulation'
 import { expect, it } from 'vitest'
 import { fixture, preflight } from '../../src/preflight.ts'
-import { pageFile } from '../../src/tutorial.ts'
-
-const page = await readFile(pageFile('reference/custom-checks.md'), 'utf8')
 
 const columns = [
   ['check', undefined],
@@ -18,11 +15,11 @@ const columns = [
 ] as const
 
 it.each([
-  ['nodesConfiguration', 'nodes, '],
-  ['services', 'services, '],
-  ['step', '`facts.step`'],
-  ['cachedPartitionTable', 'expensive '],
-])('a rule that reads facts.%s stops the commands of its row', async (fact, title) => {
+  ['nodesConfiguration', ['high', 'high', 'medium', 'high', 'high', null]],
+  ['services', ['high', 'high', 'medium', 'high', null, null]],
+  ['step', [null, 'medium', null, 'medium', 'medium', null]],
+  ['cachedPartitionTable', ['high', 'high', 'medium', 'high', 'high', null]],
+])('a rule that reads facts.%s stops the commands from %j', async (fact, severities) => {
   await using cluster = await simulate({ services: {} })
   const cwd = await mkdtemp(fixture('rule-'))
   await writeFile(
@@ -42,10 +39,8 @@ it.each([
     await writeFile(join(cwd, 'restate-preflight.config.json'), JSON.stringify(config))
     return (await preflight([...command.split(' '), '-s', cluster.node('n1').address], { cwd })).exitCode
   }
-  const row = page.split('\n').find((line) => line.startsWith(`| ${title}`)) ?? expect.unreachable()
-  const cells = row.split('|').slice(2)
   for (const [column, [command, enforced]] of columns.entries()) {
-    const severity = /`(\w+)`/.exec(cells[column] ?? '')?.[1]
+    const severity = severities[column] ?? undefined
     const label = `${command} with ${enforced}`
     if (severity === undefined) {
       expect(await exitCodeOf(command, 'critical', enforced), label).toBe(0)

@@ -14,7 +14,7 @@ const comparable = (text: string): string =>
   text
     .replaceAll(/[\d.]+(?:ms| passed)\b/g, 'N')
     .replace(`--skip ${apartFromPace.at(-1)},`, '--skip ')
-    .replace('for that\n  release', 'for that release')
+    .replace(/for\s+that\s+release\s+only/, 'for that release only')
 
 const follow = async (name: string, before?: readonly string[], after?: readonly string[]) => {
   const folder = await mkdtemp(join(tmpdir(), 'tutorial-'))
@@ -43,7 +43,7 @@ describe.skipIf(skippedFor(whyNoOwnNetwork()))('on the default ports', () => {
     expect(followed).toContain(await readFile(pageFile('examples/private-payments.ts'), 'utf8'))
     expect(followed).toContain('✔ finds public payments')
     expect(comparable(followed)).toContain('To deploy the fix, add `--skip acme/payments-private`')
-    expect(results).toEqual(['Failed', 'Failed'])
+    expect(results).toEqual(['Failed'])
     expect(await readFile(join(folder, 'call.txt'), 'utf8')).toContain('not public')
 
     const compiler = createRequire(import.meta.url).resolve('typescript/bin/tsc')

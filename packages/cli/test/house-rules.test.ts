@@ -95,7 +95,7 @@ it.each<[string, number, Check, Use]>([
   ['a rule about nodes in a stricter profile', 1, ofNodes, strict],
   ['a waived rule about nodes', 0, ofNodes, { waivers: [waiver] }],
   ['a rule about services', 1, ofServices, {}],
-  ['a rule about services in maintenance', 1, ofServices, { profile: 'maintenance' }],
+  ['a rule about services in maintenance', 0, ofServices, { profile: 'maintenance' }],
   ['a rule about services, and `true`', 0, ofServices, lenient],
   [
     'the same in a stricter profile',
@@ -108,7 +108,7 @@ it.each<[string, number, Check, Use]>([
   ['a rule that is not required', 0, ofServices, exempt],
   ['a disabled rule', 0, ofServices, { config: { checks: { [rule.id]: 'off' } } }],
   ['a rule that reads an expensive fact', 1, { ...ofNodes, facts: { metrics: facts.metrics } }, {}],
-  ['an optional freeze that throws', 3, { ...throwing, required: false }, {}],
+  ['an optional freeze that throws', 0, { ...throwing, required: false }, {}],
   ['the same, and `true`', 0, { ...throwing, required: false }, lenient],
   ['no freeze', 0, noFreeze, {}],
   ['a freeze', 1, freeze, {}],

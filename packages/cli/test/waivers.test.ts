@@ -136,7 +136,12 @@ describe('a waiver', () => {
     ['has expired', { expiresAt: after(0, killed) }, 'expired', 'expired at'],
     ['expires in 7 days', { expiresAt: after(7, killed) }, 'expiring', 'expires at'],
     ['expires a moment later', { expiresAt: after(7.001, killed) }, 'active', null],
-    ['is for another cluster', { cluster: '42' }, 'elsewhere', null],
+    [
+      'is for another configured cluster',
+      { cluster: 'staging', isForSelectedCluster: false },
+      'elsewhere',
+      null,
+    ],
     [
       'is for a check that passes',
       { check: 'provisioning/one-cluster', targets: null },

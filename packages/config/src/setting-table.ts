@@ -113,6 +113,8 @@ export const settingTable = {
   schedules: row(types.plain<ScheduleTable>(), { keys: ['cluster.schedules'], default: {} }),
   select: row(types.texts, { keys: ['profile.select'], flag: 'select', default: [] }),
   skip: row(types.texts, { keys: ['profile.skip'], flag: 'skip', default: [] }),
+  /** The services that are being released. In `pre-deploy`, findings that name only other services do not count. */
+  services: row(types.texts, { keys: [], flag: 'service', default: [] }),
   /** Checks whose findings are shown but do not count. */
   advisory: row(types.texts, { keys: ['profile.advisory'], default: [] }),
   /** Whether to run checks that read a lot of data from every node. */

@@ -67,6 +67,7 @@ describe('resolveSettings', () => {
       concurrency: 64,
       select: [],
       skip: [],
+      services: [],
       advisory: [],
       counted: [],
       adminUrl: null,

@@ -46,3 +46,8 @@ export {
 } from './report/judge-restarts.ts'
 export type { RestartBan } from './report/restart-ban.ts'
 export { listComparingGuards, searchBans } from './run/ban-search.ts'
+export { listReleasedServices, newServicePrefix } from './report/blame-services.ts'
+export { canWaiveResult, findResultWaiver } from './report/waived-results.ts'
+export { findRuleRow, readsServices, ruleTable, type RuleTerms } from './select/rule-table.ts'
+export { refusesFrom } from './report/steps/step-checks.ts'
+export { fails } from './report/verdict.ts'

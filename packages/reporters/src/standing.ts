@@ -1,9 +1,9 @@
-import type { Finding } from '@restate-preflight/core'
+import { derived, type Finding } from '@restate-preflight/core'
 import { minuteOf, standingOf } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 
 /** Why a finding does not count, in words; empty if it does. */
-export const standingText = (finding: Finding, report: Pick<Report, 'findings'>): string => {
+export const standingText = (finding: Finding, report: Pick<Report, 'findings' | 'customChecks'>): string => {
   switch (standingOf(finding)) {
     case 'counted':
       return ''
@@ -18,9 +18,22 @@ export const standingText = (finding: Finding, report: Pick<Report, 'findings'>)
     case 'info':
       return 'informational'
     case 'advisory':
-      return `${finding.severity}, but does not affect the result in this profile`
+      return isAboutOtherService(finding, report)
+        ? `${finding.severity}, but about another service than yours`
+        : `${finding.severity}, but does not affect the result in this profile`
   }
 }
+
+/** Whether a finding only warns because `--service` names other services. */
+export const isAboutOtherService = (
+  { id }: Finding,
+  { customChecks }: Pick<Report, 'customChecks'>,
+): boolean => customChecks !== undefined && listAboutOthers(customChecks).has(id)
+
+const listAboutOthers = derived(
+  ({ rows = [] }: NonNullable<Report['customChecks']>): ReadonlySet<string> =>
+    new Set(rows.flatMap(({ row, findings }) => (row === 'other-service' ? findings : []))),
+)
 
 /** `until 2026-12-01 18:00 UTC by n3-repair: new disk is ordered (ops, OPS-7)`; empty if there is no waiver. */
 const waiverText = ({ waiver }: Pick<Finding, 'waiver'>): string => {

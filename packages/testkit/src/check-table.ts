@@ -23,6 +23,8 @@ export interface ExpectedFinding {
   readonly targets?: readonly string[]
   /** Default: the severity of the check. */
   readonly severity?: Severity
+  /** The service that it names. Compared only if it is set. */
+  readonly service?: string
   /** Compared only if it is set. */
   readonly magnitude?: number
   /** The findings that cause it, as `check target`. Compared only if it is set. */

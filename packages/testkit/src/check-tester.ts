@@ -109,13 +109,14 @@ const unknownIn = (judgements: readonly Judgement[]): readonly string[] =>
 /** Only the expected properties, so that a table contains only what matters. */
 const comparable = (draft: FindingDraft, expected: unknown) => {
   if (typeof expected !== 'object' && 'summary' in draft.data) return draft.data['summary']
-  const { magnitude, follows, data, commands } = (
+  const { service, magnitude, follows, data, commands } = (
     typeof expected === 'object' ? expected : {}
   ) as Partial<ExpectedFinding>
   return {
     severity: draft.severity,
     message: messageIdOf(draft),
     targets: draft.targets.map(({ id }) => id),
+    ...(service === undefined ? {} : { service: draft.service }),
     ...(magnitude === undefined ? {} : { magnitude: draft.magnitude }),
     ...(follows === undefined
       ? {}

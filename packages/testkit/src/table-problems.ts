@@ -57,6 +57,7 @@ const assertable: readonly string[] = [
   'message',
   'targets',
   'severity',
+  'service',
   'magnitude',
   'follows',
   'data',

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import type { Settings } from '@restate-preflight/config'
-import type { Snapshot } from '@restate-preflight/core'
+import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { markReportedLosses } from '@restate-preflight/core/host'
 import {
   comparedWith,
@@ -80,7 +80,8 @@ export const checkCluster = async (input: CheckClusterInput): Promise<RunResult>
   progress?.done()
   const checks = prepared.plugins.flatMap((plugin) => plugin.checks)
   const recording = markReportedLosses(result.recording, result.report, checks)
-  const described = describeCustomChecks(result.report, prepared.plugins, settings)
+  const registered = valueOf(recording, facts.services)?.map(({ name }) => name)
+  const described = describeCustomChecks(result.report, prepared, settings, { registered })
   if (recorder === undefined || !shouldRecord()) return { report: described, recording }
 
   const report = await recorder.record({ report: described, recording }, checks)

@@ -16,6 +16,7 @@ import {
   judgementFlags,
   outputFlags,
   recordFlags,
+  releaseFlags,
 } from '../flags/flags.ts'
 import { withTargetFor } from '../connect/with-nodes.ts'
 import { outputsForAll, parseOutputs, writeOutput } from '../output/outputs.ts'
@@ -72,6 +73,7 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     all: allFlag(['from', 'since', 'save-snapshot']),
     ...connectionFlags,
     ...judgementFlags,
+    ...releaseFlags,
     ...acceptanceFlags,
     ...outputFlags,
     ...recordFlags,

@@ -1,6 +1,6 @@
 import * as Args from '@oclif/core/args'
 import { PreflightCommand } from '../running/base-command.ts'
-import { configFlags, connectionFlags, judgementFlags, outputFlags } from '../flags/flags.ts'
+import { configFlags, connectionFlags, judgementFlags, releaseFlags, outputFlags } from '../flags/flags.ts'
 import { parseOutputs, writeOutput } from '../output/outputs.ts'
 import {
   inColumns,
@@ -21,6 +21,7 @@ export default class ConfigPrint extends PreflightCommand {
     ...configFlags,
     ...connectionFlags,
     ...judgementFlags,
+    ...releaseFlags,
     output: outputFlags.output,
   }
 

@@ -43,7 +43,9 @@ export default class Trend extends PreflightCommand {
   override async run(): Promise<void> {
     const { args, flags } = await this.parse(Trend)
     if (args.metric === undefined) return this.log(await listMetrics())
-    const settings = historySettings(await this.readConfig(flags), flags)
+    // Here, the flag selects calls, and names no release.
+    const { service: _, ...settable } = flags
+    const settings = historySettings(await this.readConfig(settable), settable)
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json', 'svg'])
     const { recordedTrend } = await import('../history/open-recorded.ts')
     const query = {

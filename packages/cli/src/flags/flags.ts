@@ -159,6 +159,17 @@ export const judgementFlags = {
   }),
 }
 
+/** Flags that describe a release. */
+export const releaseFlags = {
+  service: Flags.string({
+    ...repeatable,
+    description:
+      'with pre-deploy: the services that you release; findings of custom checks about other services only warn',
+    helpValue: 'NAMES',
+    helpGroup: checks,
+  }),
+}
+
 /** Flags for waivers. */
 export const acceptanceFlags = {
   waivers: Flags.string({

@@ -1,6 +1,8 @@
 import type { Settings } from '@restate-preflight/config'
 import type { Check, Config, Plugin } from '@restate-preflight/core'
-import { collectorsOf, isBuiltin } from '@restate-preflight/core/host'
+import { isBuiltin } from '@restate-preflight/core/host'
+import { canForbidRestarts, matchesSelector, type PlannedCheck } from '@restate-preflight/engine'
+import { findRuleRow, ruleTable, type RuleTerms } from '@restate-preflight/engine/parts'
 
 export const customChecksIn = (plugins: readonly Plugin[]): readonly Check[] =>
   plugins.filter(({ name }) => !isBuiltin(name)).flatMap(({ checks }) => checks)
@@ -12,7 +14,7 @@ const isGateProfile = ({ gate, advisory, listedBy }: Settings): boolean =>
 export const enforcesCustomChecks = ({ enforceCustomChecks }: Config): boolean =>
   enforceCustomChecks !== false
 
-/** The settings of checks in which each custom check is required, unless the configuration says otherwise. */
+/** The settings of checks in which each custom check is required, unless it or the configuration says otherwise. */
 export const requireCustomChecks = (
   settings: Settings,
   plugins: readonly Plugin[],
@@ -21,37 +23,35 @@ export const requireCustomChecks = (
   const { enforceCustomChecks = 'all' } = config
   if (enforceCustomChecks !== 'all') return settings.checks
   const checks = { ...settings.checks }
-  for (const { id } of customChecksIn(plugins)) {
+  for (const { id, required = true } of customChecksIn(plugins)) {
     const setting = checks[id] ?? { enabled: true, options: {} }
-    checks[id] = { ...setting, required: setting.required ?? true }
+    checks[id] = { ...setting, required: setting.required ?? required }
   }
   return checks
 }
 
-/** The selection of a gate with the custom checks. Those about services only warn, like the built-in ones, unless they are required. */
-export const enforcing = (
-  settings: Settings,
-  plugins: readonly Plugin[],
-): Pick<Settings, 'select' | 'advisory'> => {
-  const { select, advisory, checks: configured } = settings
-  if (!isGateProfile(settings)) return { select, advisory }
+/** The selection of a gate with the custom checks. */
+export const selectCustomChecks = (settings: Settings, plugins: readonly Plugin[]): Settings['select'] => {
+  const { select } = settings
+  if (!isGateProfile(settings) || select.length === 0) return select
   const custom = plugins.filter(({ name, checks }) => !isBuiltin(name) && checks.length > 0)
-  return {
-    select: select.length === 0 ? [] : [...select, ...custom.map(({ namespace }) => namespace)],
-    advisory: [
-      ...advisory,
-      ...customChecksIn(custom)
-        .filter(
-          (check) =>
-            advisory.includes('services') && readsServices(check) && configured[check.id]?.required !== true,
-        )
-        .map(({ id }) => id),
-    ],
-  }
+  return [...select, ...custom.map(({ namespace }) => namespace)]
 }
 
-/** Whether a check or its collector reads the Admin API. */
-export const readsServices = (check: Check): boolean =>
-  [check, ...collectorsOf([check])].some(({ facts }) =>
-    Object.values(facts).some(({ scope }) => scope === 'services'),
-  )
+/** Adds what the configuration says about a custom check. If that makes it only warn, it also needs no result. */
+export const applyRuleTable = (planned: PlannedCheck, settings: Settings, config: Config): PlannedCheck => {
+  const { check } = planned
+  const configured = settings.checks[check.id]?.required
+  const excusesServices = isGateProfile(settings) && settings.advisory.includes('services')
+  const terms: RuleTerms = {
+    isAdvisory: planned.advisory === true,
+    isRequired: configured === true || settings.counted.some((selector) => matchesSelector(selector, check)),
+    isSparedInMaintenance: excusesServices && settings.gate === 'maintenance' && !canForbidRestarts(check),
+    isRelaxed:
+      excusesServices &&
+      enforcesCustomChecks(config) &&
+      (configured === false || config.enforceCustomChecks === true),
+  }
+  const onlyWarns = ruleTable[findRuleRow({ check, terms })] === 'warns'
+  return { ...planned, terms, ...(onlyWarns && { required: false, advisory: true }) }
+}

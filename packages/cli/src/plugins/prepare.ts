@@ -19,8 +19,15 @@ import {
 import { checkIds } from '../help/check-page.ts'
 import { loadConfiguredPlugins } from './configured-plugins.ts'
 import { findDemandedChecks } from './costly-on-demand.ts'
+import { refuseIdleServiceFlag } from './released-services.ts'
 import { strayErrors } from './stray-errors.ts'
-import { customChecksIn, enforcesCustomChecks, enforcing, requireCustomChecks } from './custom-plugins.ts'
+import {
+  applyRuleTable,
+  customChecksIn,
+  enforcesCustomChecks,
+  requireCustomChecks,
+  selectCustomChecks,
+} from './custom-plugins.ts'
 
 /** The loaded plugins, and the checks to run. */
 export interface Prepared {
@@ -51,7 +58,7 @@ export const prepare = async (
     readonly forServe?: boolean
   } = {},
 ): Promise<Prepared> => {
-  const { skip, costly, counted } = settings
+  const { skip, costly, counted, advisory } = settings
   const plugins = await loadConfiguredPlugins(settings)
   await validateChecks(
     loaded,
@@ -61,8 +68,8 @@ export const prepare = async (
   )
   const collectors = planCollectors(plugins, settings.collectors)
   const checks = requireCustomChecks(settings, plugins, loaded.config)
-  const { select, advisory } =
-    enforcesCustomChecks(loaded.config) && !forStep ? enforcing({ ...settings, checks }, plugins) : settings
+  const select =
+    enforcesCustomChecks(loaded.config) && !forStep ? selectCustomChecks(settings, plugins) : settings.select
   const enforced = enforcesCustomChecks(loaded.config) ? customChecksIn(plugins) : []
   const watched = forServe ? plugins.flatMap((plugin) => plugin.checks.filter((one) => one.runsInServe)) : []
   try {
@@ -83,10 +90,17 @@ export const prepare = async (
       read,
     })
     const custom = new Set(customChecksIn(plugins))
-    const planned = plan.planned.map((one): PlannedCheck =>
-      custom.has(one.check) ? { ...one, findStrayError: strayErrors.findRecent } : one,
+    const planned = plan.planned.map((one): PlannedCheck => {
+      if (!custom.has(one.check)) return one
+      return {
+        ...(forStep ? one : applyRuleTable(one, settings, loaded.config)),
+        findStrayError: strayErrors.findRecent,
+      }
+    })
+    const required = (plan.required ?? []).filter((id) =>
+      planned.some((one) => one.check.id === id && one.required),
     )
-    return { plugins, collectors, config: loaded.config, plan: { ...plan, planned } }
+    return { plugins, collectors, config: loaded.config, plan: { ...plan, planned, required } }
   } catch (error) {
     const unmatched = PreflightError.is(error) && error.code === 'RP1002' ? error.target : null
     throw unmatched === null ? error : unknownSelector(unmatched, plugins, loaded)
@@ -109,14 +123,17 @@ export const prepareForRestart = (loaded: LoadedConfig, settings: Settings): Pro
  * The same for `check`. Its profiles `pre-deploy` and `maintenance` are gates.
  * @throws PreflightError RP1002 to RP1004, RP1101 to RP1108.
  */
-export const prepareForCheck = (loaded: LoadedConfig, settings: Settings): Promise<Prepared> =>
-  settings.gate === null ? prepare(loaded, settings) : prepareForGate(loaded, settings)
+export const prepareForCheck = async (loaded: LoadedConfig, settings: Settings): Promise<Prepared> => {
+  refuseIdleServiceFlag(settings)
+  return settings.gate === null ? prepare(loaded, settings) : prepareForGate(loaded, settings)
+}
 
 /**
  * The same for a gate, which also asks the checks with `facts.step`, whatever is selected.
  * @throws PreflightError RP1002 to RP1004, RP1101 to RP1108.
  */
 export const prepareForGate = async (loaded: LoadedConfig, settings: Settings): Promise<Prepared> => {
+  refuseIdleServiceFlag(settings)
   const prepared = await prepare(loaded, settings)
   if (!enforcesCustomChecks(loaded.config)) return prepared
   const { planned } = planChecks(prepared.plugins, {
@@ -125,9 +142,11 @@ export const prepareForGate = async (loaded: LoadedConfig, settings: Settings): 
     settings: requireCustomChecks(settings, prepared.plugins, loaded.config),
     forStep: true,
   })
-  const ofStep = planned.filter(({ check }) =>
-    prepared.plan.left.some((one) => one.check === check && one.reason === 'needs-step'),
-  )
+  const ofStep = planned
+    .filter(({ check }) =>
+      prepared.plan.left.some((one) => one.check === check && one.reason === 'needs-step'),
+    )
+    .map((one) => applyRuleTable(one, settings, loaded.config))
   return { ...prepared, plan: { ...prepared.plan, ofStep } }
 }
 

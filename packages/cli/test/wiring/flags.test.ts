@@ -43,6 +43,11 @@ const sharedTests: FlagTests = {
       await exitCodes(`${command} ${failing}`, '--config lax.json', '--config lax.json --fail-on high'),
     ).toEqual([0, 1])
   },
+  '--service': async (command) => {
+    setClockToSnapshots()
+    const line = `${command} --select health/node-alive --from healthy.json --service Cart`
+    expect(await exitCodes(line, '', 'pre-deploy')).toEqual([2, 0])
+  },
   '--select --skip': async (command) => {
     setClockToSnapshots()
     const line = `${command} health/metadata-quorum --from node-killed.json --select health/node-alive`

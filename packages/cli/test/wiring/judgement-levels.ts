@@ -66,6 +66,23 @@ export const judgementCases: Cases = {
     observe: listRun,
     observed: [[quorum], [alive]],
   }),
+  services: () => {
+    vi.stubEnv('RESTATE_PREFLIGHT_PROFILE', 'pre-deploy')
+    vi.stubEnv('RESTATE_PREFLIGHT_SERVICE', 'Cart,Shop')
+    const check = defineCheck({
+      ...echo,
+      severity: 'high',
+      facts: {},
+      run: ({ report }) => report('No owner', { service: 'Legacy' }),
+    })
+    return {
+      config: { plugins: [writePlugin('acme', check)] },
+      specific: '--service Legacy',
+      printed: [['Cart', 'Shop'], ['Legacy']],
+      observe: exitCode('acme --from healthy.json'),
+      observed: [0, 1],
+    }
+  },
   advisory: () => ({
     ...withProfiles({ select: [alive], advisory: [alive] }, { advisory: [] }),
     printed: [[alive], []],

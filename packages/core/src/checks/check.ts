@@ -116,6 +116,11 @@ export interface FindingDetails {
    * keys, and a waiver applies to one key. It must not change between runs.
    */
   readonly key?: string
+  /**
+   * The name of the service that breaks the rule. With `gate pre-deploy --service`, the finding only stops a release of this service. It is also
+   * the default for `key`.
+   */
+  readonly service?: string
   /** How to fix it. Replaces the steps of the message. */
   readonly fix?: ActionText | readonly ActionText[]
   /** Severity, if it depends on the data. The default is the severity of the check. */
@@ -144,6 +149,7 @@ export interface FindingDraft {
   /** The ID of its message; `reported` for texts. */
   readonly message: string
   readonly key: string | null
+  readonly service?: string
   readonly texts: Message
   readonly data: { readonly [name: string]: MessageValue }
   readonly severity: Severity

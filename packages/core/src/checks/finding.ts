@@ -78,6 +78,8 @@ export interface Finding {
   readonly message: string
   /** What the finding is about, if the check reports several of the same kind, for example the ID of a deployment. */
   readonly key: string | null
+  /** The services that it is about, if its check names them. */
+  readonly services?: readonly string[]
   readonly severity: Severity
   readonly summary: string
   readonly details: string

@@ -93,7 +93,13 @@ export const contextFor = (
   const report = (texts: Message, draft: Pick<FindingDraft, 'message' | 'data'>, details: FindingDetails) => {
     const mistake = mistakeIn(texts, draft, details)
     if (mistake !== null) throw new TypeError(mistake)
-    const { fix = texts.fix ?? [], key = null, severity = check.severity, targets = [target] } = details
+    const {
+      service,
+      fix = texts.fix ?? [],
+      key = service ?? null,
+      severity = check.severity,
+      targets = [target],
+    } = details
     const { magnitude = 1, follows = [], causes, shows } = details
     const { keepNodesRunning: _, ...withoutBan } = texts
     const own = details.allowsRestarts === true ? withoutBan : texts
@@ -103,6 +109,8 @@ export const contextFor = (
       Object.freeze({
         ...{ ...draft, key, severity, targets, magnitude, evidence, follows },
         ...(details.notNow === true && { notNow: true as const }),
+        // An outage of the cluster concerns every release.
+        ...(service !== undefined && causes?.some(({ kind }) => kind === 'cluster') !== true && { service }),
         ...(causes && { causes }),
         ...(shows && { shows }),
         texts: { ...own, fix: isList(fix) ? fix : [fix] },

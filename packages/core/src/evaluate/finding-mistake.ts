@@ -20,14 +20,17 @@ export const mistakeIn = (
   if (unknown !== undefined)
     return `a finding has no property ${unknown}; use one of ${Object.keys(properties).join(', ')}`
   const used = new Set(textsIn(texts).flatMap(placeholdersIn))
-  const misplaced = Object.keys(data).find((name) => Object.hasOwn(properties, name) && !used.has(name))
+  // `service` is also a common value for placeholders, which not every message shows.
+  const misplaced = Object.keys(data).find(
+    (name) => name !== 'service' && Object.hasOwn(properties, name) && !used.has(name),
+  )
   if (misplaced !== undefined) return `${misplaced} belongs in the third argument of \`report\``
   const wrong = Object.entries(data).find(([, value]) => !isMessageValue(value))
   if (wrong !== undefined) return `${wrong[0]} must be a text, a number or a list of texts`
   for (const [name, [accepts, allowed]] of Object.entries(properties)) {
     const value = details[name as keyof FindingDetails]
     // An undefined key is usually a misspelled property. Without keys, one waiver would cover all findings.
-    const isGiven = name === 'key' ? name in details : value !== undefined
+    const isGiven = name === 'key' || name === 'service' ? name in details : value !== undefined
     if (isGiven && !accepts(value)) return `${name} must be ${allowed}, not ${shown(value)}`
   }
   return null
@@ -73,6 +76,7 @@ const listOf =
 
 const properties: Readonly<Record<keyof FindingDetails, Test>> = {
   key: [(value) => isText(value) && value !== '', 'a non-empty text'],
+  service: [(value) => isText(value) && /^[^\s/]+$/.test(value), 'the name of a service, without a handler'],
   fix: [(value) => isStep(value) || listOf(isStep)(value), 'a text or a list of steps'],
   severity: [(value) => severities.some((severity) => severity === value), `one of ${severities.join(', ')}`],
   targets: [listOf(isTarget), "a list of targets, such as { kind: 'node', id: 'N3' }"],

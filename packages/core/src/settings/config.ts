@@ -38,7 +38,7 @@ export interface ConfigFile {
   readonly plugins?: readonly string[]
   /** Whether to load the built-in plugins. Default true. */
   readonly builtinPlugins?: boolean
-  /** With `all`, each custom check has `required: true`, unless `checks` sets it to false. With `true`, those about services only warn in `pre-deploy`, `maintenance` and the profiles that extend them. With `false`, none runs there, and no gate asks those with `facts.step`. Default `all`. */
+  /** With `all`, custom checks block, and a required one needs a result even if the run does not reach what it reads. With `true`, those about services only warn in `pre-deploy`, `maintenance` and the profiles that extend them. With `false`, none runs there, and no gate asks those with `facts.step`. Default `all`. */
   readonly enforceCustomChecks?: boolean | 'all'
   /** Profiles by name. A profile with the name of a built-in profile extends it, unless `extends` names another. */
   readonly profiles?: { readonly [name: string]: ProfileConfig }
@@ -231,7 +231,7 @@ export interface CheckConfig {
   readonly severity?: Severity
   /** Severities by message ID, such as `{ no-destination: high }`. They apply to every finding with that message. A custom check without messages has the ID `reported`. */
   readonly messages?: { readonly [id: string]: Severity }
-  /** Whether the result is inconclusive if the check is unknown. With `true`, its findings also affect the result where the profile lists it as `advisory`. Default: set by the check. */
+  /** Whether the result is inconclusive if the check is unknown. With `true`, its findings also affect the result where the profile lists it as `advisory`, and in `maintenance`. With `false`, a custom check about services also only warns in `pre-deploy`. Default: set by the check. */
   readonly required?: boolean
   /** Options that the check declares. */
   readonly options?: { readonly [name: string]: Json }

@@ -2,10 +2,14 @@
 const longestWord = 100
 
 /** The candidate that the user probably meant; null if none is similar. Ignores case. A swap of two letters counts as one error. */
-export const nearestWord = (word: string, candidates: Iterable<string>): string | null => {
+export const nearestWord = (
+  word: string,
+  candidates: Iterable<string>,
+  maxSlips = Math.max(1, Math.floor(word.length / 3)),
+): string | null => {
   if (word.length > longestWord) return null
   let nearest: string | null = null
-  let least = Math.max(1, Math.floor(word.length / 3)) + 1
+  let least = maxSlips + 1
   for (const candidate of candidates) {
     if (Math.abs(word.length - candidate.length) >= least) continue
     const slips = slipsBetween(word.toLowerCase(), candidate.toLowerCase())

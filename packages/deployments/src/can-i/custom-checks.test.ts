@@ -83,6 +83,12 @@ it('allows a finding that is accepted, waived or of low severity', () => {
     'yes',
     'no',
   ])
+  const broken: Check = { ...check, run: ({ unknown }) => unknown('the catalog is down') }
+  const whole = { ...waiver, message: null, key: null }
+  expect([waiver, whole].map((one) => judge(broken, mail, { waivers: [one] }).answer)).toEqual([
+    'unknown',
+    'yes',
+  ])
 })
 
 it('shows a check the registry as Restate would', () => {

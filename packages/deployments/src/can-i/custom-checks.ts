@@ -18,6 +18,7 @@ import type { PlannedCheck, Waiver } from '@restate-preflight/engine'
 import {
   coverOf,
   draftsIn,
+  findResultWaiver,
   holdingIn,
   type JudgedPlan,
   judgeSnapshot,
@@ -78,7 +79,8 @@ export const runCustomChecks = (
   const today = foundIn(judgeSnapshot(plan, before, lifecycleOf(before)), before)
   const known = Map.groupBy(today, identityOf)
   const found = foundIn(judged, after)
-  const cover = coverOf(found, () => [], holdingIn(question.waivers ?? [], after))
+  const waivers = holdingIn(question.waivers ?? [], after)
+  const cover = coverOf(found, () => [], waivers)
   const isOld = (one: Found) =>
     known
       .get(identityOf(one))
@@ -88,7 +90,7 @@ export const runCustomChecks = (
       ) === true
   const counts = (one: Found) => !isOld(one) && compareSeverity(one.severity, 'medium') >= 0
   const open = found.filter((one) => cover.waiverOf(one) === null)
-  // A finding does not name its service. It is about other services if it remains without those of this deployment.
+  // A finding need not name its service. It is about other services if it remains without those of this deployment.
   const rest = registryWithout(after, ownServices)
   const foreign = new Set(
     open.some(isOld) ? foundIn(judgeSnapshot(plan, rest, lifecycleOf(rest)), rest).map(identityOf) : [],
@@ -96,14 +98,20 @@ export const runCustomChecks = (
   const outcomes = judged.flatMap(({ planned, judgements }) =>
     judgements.map(({ outcome }) => ({ ...planned, outcome })),
   )
+  const missing = outcomes.flatMap(({ check, required, outcome }) =>
+    required && (outcome.kind === 'unknown' || outcome.kind === 'error')
+      ? { check: check.id, error: outcome.error, waiver: findResultWaiver(check, waivers) }
+      : [],
+  )
   return {
     caused: open.filter(counts),
-    unknown: outcomes.flatMap(({ check, required, outcome }) =>
-      required && (outcome.kind === 'unknown' || outcome.kind === 'error')
-        ? { check: check.id, error: outcome.error }
-        : [],
-    ),
+    unknown: missing.flatMap(({ waiver, ...one }) => (waiver === undefined ? one : [])),
     notes: [
+      ...new Set(
+        missing.flatMap(({ check, waiver }) =>
+          waiver ? `${check} has no result, which the waiver ${waiver.id} accepts.` : [],
+        ),
+      ),
       ...left.map(
         ({ check }) => `${check.id} did not run: it reads deployments, and a manifest has no address.`,
       ),

@@ -42,6 +42,7 @@ import { impactOf } from './impact.ts'
 import { applicableCount, judgedCount, type JudgedCheck } from '../judge/judged-check.ts'
 import { type Examinations, examine, scopeOf } from './scope/scope.ts'
 import { outagesOf } from './outages/outages.ts'
+import { waiveResult } from './waived-results.ts'
 import { waiversReport } from './waivers-report.ts'
 import {
   logsOf,
@@ -131,10 +132,14 @@ export const draftReport = (input: ReportInput): ReportDraft => {
     .map(({ finding }) => (ofNodes.has(finding.check) ? withPods(finding, pods) : finding))
     .sort(compareFindings)
   const explain = explanations(findings, judged, snapshot)
-  const checks = judged.map((check) => checkReport(check, findings, { explain, advise }))
   const { id, profile, cluster = null, abortedBy } = input.run
   const coverage = coverageOf(judged)
   const examined = examine(input)
+  const scope = scopeOf(examined)
+  const checks = judged.map((one) =>
+    waiveResult(checkReport(one, findings, { explain, advise }), one, waivers, scope),
+  )
+  const ofResults = new Set(checks.flatMap(({ waiver }) => waiver?.id ?? []))
   const adminUrl = valueOf(snapshot, facts.adminApi)?.address
   const seen = clusterReport(input, examined, advise, askBeforeRestart(restarted, snapshot, restarts))
   const partitions = evidenceFor(judged, findEvidence(snapshot, lifecycle, seen.outages ?? []))
@@ -154,7 +159,7 @@ export const draftReport = (input: ReportInput): ReportDraft => {
       ...(adminUrl === undefined ? {} : { adminUrl }),
       ...(snapshot.kubernetes === undefined ? {} : { kubernetes: snapshot.kubernetes }),
     },
-    scope: scopeOf(examined),
+    scope,
     evidence: partitions,
     restarts: summarizeRestarts(restarts, search),
     ...(history && { history }),
@@ -168,7 +173,7 @@ export const draftReport = (input: ReportInput): ReportDraft => {
         ? null
         : waiversReport(
             input.waivers.file,
-            waiversInUse(input.waivers, { snapshot, checks: judged }),
+            waiversInUse(input.waivers, { snapshot, checks: judged, ofResults }),
             findings,
           ),
     checks,

@@ -1,6 +1,7 @@
 import { compareText } from '@restate-preflight/core'
 import type { AbortCause } from '@restate-preflight/core/host'
 import type { Plan } from '../select/plan.ts'
+import { blameServices } from './blame-services.ts'
 import type { PartitionEvidence } from './evidence.ts'
 import { type GateEvidence, gateOf } from './gate.ts'
 import { withGrades } from './plugin-grades.ts'
@@ -23,9 +24,19 @@ export interface GateContext extends Pick<GateEvidence, 'nowMs' | 'wanted' | 'wa
 /** Decides the verdict, the exit code and the grades. Nothing else sets them: later evidence, such as a signal, is passed to this function again. */
 export const concludeReport = (draft: ReportDraft, policy: GatePolicy, context: GateContext): Report => {
   const { nowMs, plan: { planned, left = [], skippedGuards = [], required = [], ofStep = [] } = {} } = context
-  const { grade, coverage, waivers, checks, findings, errors, requiredWithoutResult: _, ...head } = draft
+  const {
+    grade,
+    coverage,
+    waivers,
+    checks,
+    findings: found,
+    errors,
+    requiredWithoutResult: _,
+    ...head
+  } = draft
+  const findings = blameServices(found, planned ?? [], policy)
   const isOfStep = (id: string): boolean => ofStep.some(({ check }) => check.id === id)
-  const needed = checks.filter(({ id }) => required.includes(id))
+  const needed = checks.filter(({ id, waiver }) => required.includes(id) && waiver === undefined)
   const unreached = needed.filter((check) => isUnreached(check, draft.scope))
   const unknown = needed.filter((check) => check.unknown.length > 0 && check.targets.judged === 0)
   const withoutResult = [...new Set([...unreached, ...unknown].map(({ id }) => id))].sort(compareText)

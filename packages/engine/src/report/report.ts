@@ -8,7 +8,7 @@ import type {
   Target,
 } from '@restate-preflight/core'
 import type { Instant } from '@restate-preflight/core/model'
-import type { ProvisionReview, Tolerance } from '@restate-preflight/core/host'
+import type { ProvisionReview, Tolerance, WaivedBy } from '@restate-preflight/core/host'
 import type { PartitionEvidence } from './evidence.ts'
 import type { Grade } from './grade.ts'
 import type { PluginReport } from './plugin-report.ts'
@@ -22,6 +22,7 @@ import type {
   ServicesReport,
 } from './overview/index.ts'
 import type { HistoryComparison } from '../select/ban-history.ts'
+import type { RuleRow } from '../select/rule-table.ts'
 import type { OutageReport } from './outages/outage-report.ts'
 import type { Scope } from './scope/examination.ts'
 import type { WaiversReport } from './waivers-report.ts'
@@ -121,6 +122,18 @@ export interface CustomChecksReport {
   readonly ran: number
   /** The same in a sentence. */
   readonly notes: readonly string[]
+  /** A sentence about the names of `--service` that are not registered. Missing if there are none. */
+  readonly firstRelease?: string
+  /** Why each custom check blocks or not. Missing in reports of earlier versions. */
+  readonly rows?: readonly {
+    readonly check: string
+    /** The row of the table in the manual. */
+    readonly row: RuleRow
+    /** IDs of the findings that the row applies to. */
+    readonly findings: readonly string[]
+  }[]
+  /** The ways past the custom checks that stop the gate, the narrowest first. Missing if there are none. */
+  readonly actions?: readonly Action[]
   /** Missing unless custom checks about services stop `pre-deploy`, and with it the release that would fix their findings. */
   readonly blockedFix?: {
     /** Their IDs. */
@@ -275,6 +288,8 @@ export interface CheckReport {
   readonly onlyInOutage?: true
   /** Set if the profile shows its findings without counting them. */
   readonly advisory?: true
+  /** The waiver that accepts that it has no result. Missing if there is none, or if it has a result. */
+  readonly waiver?: WaivedBy
   readonly durationMs: number
   /** IDs of its findings. */
   readonly findings: readonly string[]

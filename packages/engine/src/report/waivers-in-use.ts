@@ -2,24 +2,31 @@ import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { minuteOf } from '@restate-preflight/core/host'
 import type { JudgedCheck } from '../judge/judged-check.ts'
 import { findingsOf } from './findings.ts'
+import { findResultWaiver } from './waived-results.ts'
 import type { Cover } from '../waive/cover.ts'
 import { isJudgedOn } from '../waive/judged-on.ts'
 import { describeOtherCluster, isForCluster, type ReadCluster } from '../waive/waiver-cluster.ts'
 import { activeUse, isExpired, type WaiverUse } from '../waive/waiver-use.ts'
-import { concernsCheck, type Waiver, type WaiverSet } from '../waive/waiver.ts'
+import { concernsCheck, covers, type Waiver, type WaiverSet } from '../waive/waiver.ts'
 
 interface CheckedSnapshot {
   readonly snapshot: Snapshot
   readonly checks: readonly JudgedCheck[]
+  /** The IDs of the waivers that accept a missing result. */
+  readonly ofResults?: ReadonlySet<string>
 }
 
 /** The states of the waivers in a run. Uses the time of the snapshot. */
 export const waiversInUse = (
   { waivers }: WaiverSet,
-  { snapshot, checks }: CheckedSnapshot,
+  { snapshot, checks, ofResults }: CheckedSnapshot,
 ): readonly WaiverUse[] => {
   const { cover } = findingsOf(checks, snapshot, holdingIn(waivers, snapshot))
-  return waivers.map((waiver) => useOf(waiver, cover, checks, snapshot))
+  return waivers.map((waiver) => {
+    const use = useOf(waiver, cover, checks, snapshot)
+    const acceptsResult = ofResults?.has(waiver.id) === true && use.state !== 'outgrown'
+    return acceptsResult ? activeUse(waiver, snapshot.endedAt) : use
+  })
 }
 
 /** The waivers for this cluster that have not expired. */
@@ -34,8 +41,17 @@ const useOf = (
   judged: readonly JudgedCheck[],
   snapshot: Snapshot,
 ): WaiverUse => {
-  if (!isForCluster(waiver, clusterOf(snapshot)))
-    return { waiver, state: 'elsewhere', because: describeOtherCluster(waiver) }
+  const cluster = clusterOf(snapshot)
+  if (!isForCluster(waiver, cluster)) {
+    const mayBeMeant = waiver.isForSelectedCluster !== false && !isExpired(waiver, snapshot.endedAt)
+    const because = describeOtherCluster(waiver, cluster.fingerprint)
+    return {
+      waiver,
+      state: 'elsewhere',
+      because,
+      ...(mayBeMeant && matchesProblem(waiver, judged) && { wouldCover: true }),
+    }
+  }
   if (isExpired(waiver, snapshot.endedAt))
     return { waiver, state: 'expired', because: `expired at ${minuteOf(waiver.expiresAt)}` }
   const [outgrown] = cover.outgrown(waiver)
@@ -49,6 +65,17 @@ const useOf = (
     ? { waiver, state: 'unused', because: 'no finding matches it' }
     : { waiver, state: 'not-judged', because: `${unjudged.check.id} is unknown` }
 }
+
+const matchesProblem = (waiver: Waiver, judged: readonly JudgedCheck[]): boolean =>
+  judged.some(
+    ({ check, judgements, required }) =>
+      concernsCheck(waiver, check.id) &&
+      judgements.some(({ outcome }) =>
+        outcome.kind === 'finding'
+          ? outcome.drafts.some(({ draft }) => covers(waiver, { ...draft, check: check.id }))
+          : required && outcome.kind !== 'pass' && findResultWaiver(check, [waiver]) !== undefined,
+      ),
+  )
 
 const clusterOf = (snapshot: Snapshot): ReadCluster => {
   const configuration = valueOf(snapshot, facts.nodesConfiguration)

@@ -15,6 +15,8 @@ export interface WaiverReport {
   readonly state: WaiverState
   /** Why it has this state. */
   readonly because: string
+  /** Set if it is for another cluster, which may be this one under another address or fingerprint, and matches a finding. */
+  readonly wouldCover?: true
   /** The check ID or glob. */
   readonly check: string
   /** The name, address or fingerprint of its cluster. Missing if it applies to all clusters. */
@@ -36,10 +38,11 @@ export const waiversReport = (
   findings: readonly Finding[],
 ): WaiversReport => ({
   file,
-  entries: uses.map(({ waiver, state, because }) => ({
+  entries: uses.map(({ waiver, state, because, wouldCover }) => ({
     id: waiver.id,
     state,
     because,
+    ...(wouldCover && { wouldCover }),
     check: waiver.check,
     ...(waiver.cluster !== null && { cluster: waiver.cluster }),
     reason: waiver.reason,

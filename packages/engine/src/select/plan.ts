@@ -24,6 +24,7 @@ import {
 } from '@restate-preflight/core/host'
 import type { BanHistory } from './ban-history.ts'
 import { matchesPattern } from './matches-pattern.ts'
+import type { RuleTerms } from './rule-table.ts'
 
 /** The settings of a check in the configuration. */
 export interface CheckSetting {
@@ -69,6 +70,8 @@ export interface PlannedCheck {
   readonly required: boolean
   /** Whether its findings are shown without counting. */
   readonly advisory?: true
+  /** What the configuration says about it, if it is a custom check. */
+  readonly terms?: RuleTerms
   /** Whether only its findings that forbid restarts are kept. */
   readonly isOnlyForBans?: true
   /** What it compares with only to find a ban. */

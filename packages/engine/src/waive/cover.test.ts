@@ -97,10 +97,10 @@ it.each<[string, Partial<Waiver>, string | null, boolean]>([
   ['another configured cluster that has its name in Restate', { cluster: 'shop' }, 'production', false],
   ['a copy with its fingerprint', { cluster: 'staging', clusterFingerprint: '42' }, 'production', false],
   [
-    'an earlier cluster with its name',
+    'an earlier cluster with its configured name',
     { cluster: 'production', clusterFingerprint: '7' },
     'production',
-    false,
+    true,
   ],
   [
     'its fingerprint, if it is read by address',

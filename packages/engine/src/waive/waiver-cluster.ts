@@ -31,16 +31,21 @@ export const selectCluster = (
 export const isForCluster = (waiver: Waiver, read: ReadCluster): boolean => {
   const { cluster, clusterFingerprint, isForSelectedCluster } = waiver
   if (cluster === null) return true
-  if (isForSelectedCluster === false) return false
+  // A cluster that is created again keeps its configured name, but not its fingerprint.
+  if (isForSelectedCluster !== undefined) return isForSelectedCluster
   if (clusterFingerprint !== undefined && read.fingerprint !== null)
     return clusterFingerprint === read.fingerprint
   // The address of a pod or of a port-forward does not identify a cluster.
   const addresses = read.kubernetes
     ? [kubernetesAddress(read.kubernetes)]
     : [...read.addresses, read.adminUrl]
-  return isForSelectedCluster ?? [read.fingerprint, read.name, ...addresses].includes(cluster)
+  return [read.fingerprint, read.name, ...addresses].includes(cluster)
 }
 
-/** Why a waiver does not apply to this cluster. */
-export const describeOtherCluster = ({ cluster, clusterFingerprint }: Waiver): string =>
-  `it is for the cluster ${cluster}${(clusterFingerprint ?? cluster) === cluster ? '' : ` with the fingerprint ${clusterFingerprint}`}`
+/** Why a waiver does not apply to this cluster. `read` is the fingerprint of this cluster, if it is known. */
+export const describeOtherCluster = (waiver: Waiver, read: string | null = null): string => {
+  const { cluster, clusterFingerprint = cluster, isForSelectedCluster } = waiver
+  if (isForSelectedCluster === false || clusterFingerprint === cluster || read === null)
+    return `it is for the cluster ${cluster}`
+  return `it is for the cluster ${cluster} with the fingerprint ${clusterFingerprint}, but this one has ${read}`
+}

@@ -16,6 +16,8 @@ export interface WaiverUse {
   readonly state: WaiverState
   /** Why it has this state. */
   readonly because: string
+  /** Set if only its cluster keeps it from covering a finding, and the configuration does not show that this is another cluster. */
+  readonly wouldCover?: true
 }
 
 /** How long before its expiry a waiver is reported as expiring. */

@@ -28,7 +28,7 @@ export interface Waiver {
   readonly severity: Severity | null
   /** Name, address or fingerprint of the cluster; null for any. */
   readonly cluster: string | null
-  /** Excludes other clusters with the same name or address. */
+  /** Excludes other clusters with the same name or address, unless a run selects `cluster` from the configuration. */
   readonly clusterFingerprint?: string
   /** If a run reads a configured cluster and `cluster` is a configured name: whether they are the same. */
   readonly isForSelectedCluster?: boolean

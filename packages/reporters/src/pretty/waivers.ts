@@ -23,14 +23,24 @@ export const waiversPretty = (original: WaiversReport, options: ReporterOptions 
   ])
 }
 
-/** Waivers that need attention: those that expire soon, have expired, are unused, or are outgrown. */
+/** Waivers that need attention: those that expire soon, have expired, are unused, are outgrown, or may have lost their cluster. */
 export const waiverNotes = (page: Page, { waivers }: Report): Block =>
   (waivers?.entries ?? [])
-    .filter(({ state }) => ['expiring', 'expired', 'unused', 'outgrown'].includes(state))
+    .filter(
+      ({ state, wouldCover }) => wouldCover ?? ['expiring', 'expired', 'unused', 'outgrown'].includes(state),
+    )
     .slice(0, maxNotes)
-    .flatMap(({ id, because }) => wrap(`Waiver ${id}: ${because}.`, page.width))
+    .flatMap(({ id, because, wouldCover }) =>
+      wrap(
+        wouldCover ? `Waiver ${id} does not apply: ${because}. ${keepWaivers}` : `Waiver ${id}: ${because}.`,
+        page.width,
+      ),
+    )
 
 const maxNotes = 5
+
+const keepWaivers =
+  'If this cluster is meant, add the waiver again. With a name under `clusters` in the configuration, a cluster keeps its waivers when it is created again.'
 
 const entryBlock = (page: Page, entry: WaiversReport['entries'][number]): Block => {
   const {

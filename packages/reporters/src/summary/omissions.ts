@@ -1,5 +1,5 @@
 import { type Action, agree, counted, type ErrorRecord, list, nodeName } from '@restate-preflight/core'
-import { actionsFor, capitalized } from '@restate-preflight/core/host'
+import { actionsFor, capitalized, minuteOf } from '@restate-preflight/core/host'
 import { describeComparison, historyFailureTexts, isUnreached, type Report } from '@restate-preflight/engine'
 import { listed } from '../screen/layout.ts'
 import { nodesOutOfReach } from './plugin-lines.ts'
@@ -22,6 +22,9 @@ export const findOmissions = (report: Report, isVerbose: boolean): readonly Omis
   ...ofNodes(report, isVerbose),
   ...ofHistory(report),
   ...ofConnection(report),
+  ...describeFirstRelease(report),
+  ...describeWaivedResults(report),
+  ...describeWaysOut(report),
   ...describeBlockedFix(report),
 ]
 
@@ -39,6 +42,8 @@ export const nameOmissions = (report: Report): readonly string[] => {
   if (history !== undefined && decisive !== 'require-history') parts.push(historyFailureTexts[history.failed])
   if (requiredWithoutResult !== undefined && decisive !== 'required-results')
     parts.push(`${listed(requiredWithoutResult, 5)} had no result`)
+  const waived = report.checks.flatMap(({ id, waiver }) => (waiver === undefined ? [] : id))
+  if (waived.length > 0) parts.push(`${listed(waived, 5)} waived without a result`)
   return parts
 }
 
@@ -106,6 +111,25 @@ const ofConnection = ({ requiredWithoutResult = [], checks, scope }: Report): re
       ],
     }
   })
+}
+
+const describeFirstRelease = ({ customChecks }: Report): readonly Omission[] =>
+  customChecks?.firstRelease === undefined ? [] : [{ text: customChecks.firstRelease, isAboutSetup: true }]
+
+const describeWaivedResults = ({ checks }: Report): readonly Omission[] =>
+  checks.flatMap(({ id, waiver }) =>
+    waiver === undefined
+      ? []
+      : {
+          text: `${id} had no result. The waiver ${waiver.id} accepts this until ${minuteOf(waiver.expiresAt)}: ${waiver.reason}`,
+          isAboutSetup: true,
+        },
+  )
+
+const describeWaysOut = ({ customChecks }: Report): readonly Omission[] => {
+  if (customChecks?.actions === undefined) return []
+  const text = 'To go on before this is fixed:'
+  return [{ text, isAboutSetup: true, isAboutGate: true, steps: customChecks.actions }]
 }
 
 const describeBlockedFix = ({ customChecks }: Report): readonly Omission[] => {

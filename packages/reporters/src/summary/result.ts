@@ -8,6 +8,7 @@ import {
   severities,
   standingOf,
 } from '@restate-preflight/core/host'
+import { isAboutOtherService } from '../standing.ts'
 import { checkedPlugins, isIdle, uncheckedPlugins, unknownChecks } from './plugin-lines.ts'
 import { hasReservations } from './reservations.ts'
 import { nameOmissions } from './omissions.ts'
@@ -52,7 +53,10 @@ export const decisionText = (report: Report): string => {
 }
 
 /** Why the gate passes in spite of these advisory findings. */
-const explainPass = (advisory: readonly Finding[], { run }: Report): string => {
+const explainPass = (advisory: readonly Finding[], report: Report): string => {
+  const { run } = report
+  if (advisory.every((finding) => isAboutOtherService(finding, report)))
+    return `${counted(advisory.length, 'finding')} ${agree(advisory.length, 'is', 'are')} about other services`
   const isOfServices = advisory.every(({ check }) => pluginOf(check) === 'services')
   const isBroken = advisory.some(({ severity }) => compareSeverity(severity, 'high') >= 0)
   if (run.profile === 'pre-deploy' && isOfServices && isBroken)

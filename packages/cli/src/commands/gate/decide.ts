@@ -60,7 +60,9 @@ export const judgeSavedReport = async (
     nowMs: systemClock.now(),
     wanted: expectedIn(saved, wantedOf(prepared), { named: settings.select, config: loaded.config }),
   })
-  const described = describeCustomChecks(report, prepared.plugins, settings, { isSaved: true })
+  const { count, listed = [] } = saved.cluster.services ?? {}
+  const registered = count === listed.length ? listed.map(({ name }) => name) : undefined
+  const described = describeCustomChecks(report, prepared, settings, { isSaved: true, registered })
   return onSameCluster(described, flags, settings)
 }
 

@@ -14,6 +14,7 @@ import {
   judgementFlags,
   outputFlags,
   recordFlags,
+  releaseFlags,
 } from '../../flags/flags.ts'
 import { holdNotices } from '../../output/notices.ts'
 import { parseOutputs } from '../../output/outputs.ts'
@@ -53,6 +54,7 @@ export default class Gate extends PreflightCommand {
     ...configFlags,
     ...connectionFlags,
     ...judgementFlags,
+    ...releaseFlags,
     ...acceptanceFlags,
     ...outputFlags,
     ...recordFlags,
@@ -71,7 +73,9 @@ export default class Gate extends PreflightCommand {
       description: 'run this shell command if the gate does not pass',
       helpValue: 'COMMAND',
     }),
-    explain: Flags.boolean({ description: 'show every rule of the gate, and which one decided' }),
+    explain: Flags.boolean({
+      description: 'show every rule of the gate, which one decided, and why each custom check blocks or not',
+    }),
     from: Flags.string({
       description: 'check this saved snapshot instead of a cluster',
       helpValue: 'FILE',

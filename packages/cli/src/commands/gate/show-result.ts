@@ -8,6 +8,7 @@ import type { Output } from '../../output/outputs.ts'
 import { outputFailure } from '../../output/standard-streams.ts'
 import { standardStreams } from '../../output/streams.ts'
 import { isShown, publishReport, writeToStderr } from '../../reports/write-formats.ts'
+import { listCustomLines } from './custom-lines.ts'
 import { ruleLines } from './rule-lines.ts'
 
 interface ResultContext {
@@ -39,7 +40,8 @@ export const showResult = async (
   if (!isSilent && file !== undefined) process.stderr.write(`${printable(describeAge(file, report))}\n`)
   if (!isSilent && !outputs.some((output) => output.format === 'pretty' && isShown(output)))
     await writeToStderr(report, { flags, stderr: standardStreams(flags['no-color']).stderr, program })
-  if (flags.explain) process.stderr.write(`${ruleLines(report).join('\n')}\n`)
+  if (flags.explain)
+    process.stderr.write(`${[...ruleLines(report), ...listCustomLines(report)].join('\n')}\n`)
   return true
 }
 

@@ -2,6 +2,7 @@ import {
   describeOtherCluster,
   useByClock,
   type Report,
+  type Waiver,
   type WaiversReport,
   type WaiverSet,
 } from '@restate-preflight/engine'
@@ -14,6 +15,7 @@ export const listedWaivers = (
   { file, waivers }: WaiverSet,
   report: Report | null,
   now: Instant,
+  clusterNames: readonly string[] = [],
 ): WaiversReport => ({
   file,
   entries: waivers.map((waiver) => {
@@ -34,7 +36,12 @@ export const listedWaivers = (
     if (waiver.isForSelectedCluster === false)
       return { ...fields, state: 'elsewhere', because: describeOtherCluster(waiver), findings: [] }
     if (byClock.state === 'expired' || report === null)
-      return { ...fields, state: byClock.state, because: byClock.because, findings: [] }
+      return {
+        ...fields,
+        state: byClock.state,
+        because: `${byClock.because}${describeFingerprint(waiver, clusterNames)}`,
+        findings: [],
+      }
     if (reported === undefined)
       return {
         ...fields,
@@ -47,3 +54,12 @@ export const listedWaivers = (
     return { ...fields, state, because, findings: reported.findings }
   }),
 })
+
+/** Without a configured name, a waiver ends when its cluster is created again. */
+const describeFingerprint = (
+  { cluster, clusterFingerprint }: Waiver,
+  clusterNames: readonly string[],
+): string =>
+  clusterFingerprint === undefined || clusterNames.includes(cluster ?? '')
+    ? ''
+    : `, while the cluster has the fingerprint ${clusterFingerprint}`

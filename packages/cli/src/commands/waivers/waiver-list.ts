@@ -35,7 +35,7 @@ export default class WaiverList extends PreflightCommand {
     })
     const report = flags.from === undefined ? null : await readReport(flags.from)
     const waivers = flags.cluster === undefined ? all : selectCluster(all, settings)
-    const listed = listedWaivers(waivers, report, now.toISOString())
+    const listed = listedWaivers(waivers, report, now.toISOString(), settings.clusterNames)
     const { waiversPretty } = await import('@restate-preflight/reporters')
     writeReport(outputs, standardStreams(flags['no-color']).stdout, listed, waiversPretty)
   }
