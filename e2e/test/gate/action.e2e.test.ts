@@ -114,7 +114,10 @@ describe('the action', () => {
     const config = fixture('action-freeze.json')
     await copyFile(join(repository, 'docs/examples/house-rules.ts'), fixture('action-rules.mts'))
     const exitCodeOf = async (inputs: Readonly<Record<string, string>>, messages = {}) => {
-      const checks = { 'acme/no-freeze': { options: { from: '2000-01-01', until: '2999-01-01' }, messages } }
+      const checks = {
+        'acme/fsync-is-on': 'off',
+        'acme/no-freeze': { options: { from: '2000-01-01', until: '2999-01-01' }, messages },
+      }
       await writeFile(
         config,
         JSON.stringify({ plugins: ['./action-rules.mts'], enforceCustomChecks: true, checks }),
@@ -125,6 +128,8 @@ describe('the action', () => {
     expect(await exitCodeOf({ gate: 'pre-deploy' })).toEqual([1, true])
     expect(await exitCodeOf({ gate: 'pre-deploy' }, { reported: 'low' })).toEqual([0, true])
     expect(await exitCodeOf({ profile: 'pre-deploy' })).toEqual([1, true])
+    expect(await exitCodeOf({ gate: 'pre-deploy', service: 'Cart' })).toEqual([1, true])
+    expect(await exitCodeOf({ gate: 'maintenance', service: 'Cart' })).toEqual([2, false])
     expect(await exitCodeOf({ gate: '--help' })).toEqual([2, false])
   })
 

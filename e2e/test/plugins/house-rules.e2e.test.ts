@@ -27,6 +27,9 @@ let folder: string
 /** Only reaches the Admin API, which demands the token. */
 let env: Readonly<Record<string, string>>
 
+/** The rules of the checklist that the services of this file do not follow, or that need a node. */
+const others = { 'acme/requests-signed': 'off', 'acme/fsync-is-on': 'off', 'acme/has-owner': 'off' }
+
 const write = async (files: Readonly<Record<string, string | object>>): Promise<void> => {
   for (const [name, content] of Object.entries(files)) {
     await mkdir(dirname(join(folder, name)), { recursive: true })
@@ -59,7 +62,10 @@ beforeAll(async () => {
     'rules/base.yaml': 'plugins: [./rules.js]',
     'shop/package.json': {},
     'shop/start-service.sh': '#!/bin/sh\n',
-    'shop/restate-preflight.config.yaml': { plugins: ['house-rules'], checks: { 'acme/no-freeze': 'off' } },
+    'shop/restate-preflight.config.yaml': {
+      plugins: ['house-rules'],
+      checks: { ...others, 'acme/no-freeze': 'off' },
+    },
   })
   const commit = `cp '${inject('tarball')}' .; npm pack ../rules; npm install --package-lock-only ./house-rules-1.0.0.tgz`
   expect(await shell(commit, { cwd: join(folder, 'shop'), env })).toMatchObject({ exitCode: 0 })
@@ -95,7 +101,7 @@ const run = async (config: object, ...args: readonly string[]): Promise<string> 
 const nodes = () => ['-s', cluster.addresses.join()]
 const withFreeze = (until: string) => ({
   $import: 'rules/base.yaml',
-  checks: { 'acme/no-freeze': { options: { from: '2000-01-01', until } } },
+  checks: { ...others, 'acme/no-freeze': { options: { from: '2000-01-01', until } } },
 })
 const shared = withFreeze('2000-01-02')
 
@@ -123,7 +129,10 @@ describe('a service that breaks a rule', () => {
     const gate = ['gate', 'pre-deploy', ...nodes(), ...apartFromPace]
     expect(await run(enforced, ...gate)).toMatch(/^exit 0: .*ADVISORY Cron\/tick pauses/)
     expect(
-      await run({ ...enforced, checks: { 'acme/cron-never-pauses': { required: true } } }, ...gate),
+      await run(
+        { ...enforced, checks: { ...others, 'acme/cron-never-pauses': { required: true } } },
+        ...gate,
+      ),
     ).toMatch(/^exit 1: /)
     const fix = await cron('kill')
     expect(await run(enforced, 'can-i', 'register', fix.uri, '--accept', 'kill:Cron')).toMatch(/^exit 0: /)

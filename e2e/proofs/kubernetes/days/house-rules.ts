@@ -16,7 +16,11 @@ export const houseRules: Day = async (stage, service) => {
   const [dockerfile, build = '', upgrade = ''] = await blocksOf('run-in-kubernetes.md', 'Add your plugins')
   const image = await addImageWithRules(stage, dockerfile, build)
   const options = 'config.checks.acme/no-freeze.options'
-  await stage.shell(`${upgrade.trim()} --set ${options}.from=2000-01-01,${options}.until=2999-01-01`)
+  const unused = ['requests-signed', 'fsync-is-on', 'has-owner', 'retries-end', 'retention-fits']
+  const turnedOff = unused.map((name) => `config.checks.acme/${name}=off`).join()
+  await stage.shell(
+    `${upgrade.trim()} --set ${options}.from=2000-01-01,${options}.until=2999-01-01,${turnedOff}`,
+  )
   const images = () =>
     stage.kubectl(
       'get',
@@ -34,7 +38,7 @@ export const houseRules: Day = async (stage, service) => {
 
   const denial = await denialOf(stage, 'delete', 'pod', 'restate-1', '--dry-run=server')
   assert.match(denial ?? 'allowed', /frozen until 2999-01-01.*ask the release manager/)
-  assert.match(await lastReport(stage), /2 of 3 custom checks ran/)
+  assert.match(await lastReport(stage), /2 of 8 custom checks ran/)
   assert.match(
     await runGate(stage, image, '--wait=30s'),
     /^refused.*frozen until 2999-01-01.*--skip acme\/no-freeze/s,
