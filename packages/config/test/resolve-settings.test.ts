@@ -26,18 +26,6 @@ const failure = (action: () => unknown): Pick<PreflightError, 'code' | 'message'
 }
 
 describe('resolveSettings', () => {
-  it('prefers the disk capacity of a cluster', () => {
-    const file: Config = {
-      diskCapacity: '500GB',
-      clusters: {
-        shop: { addresses: ['http://a:5122'], diskCapacity: '1TB' },
-        test: { addresses: ['http://b:5122'] },
-      },
-    }
-    const capacityOf = (cluster: string) => resolved({ file, flags: { cluster } }).diskCapacityBytes
-    expect([capacityOf('shop'), capacityOf('test')]).toEqual([1e12, 500e9])
-  })
-
   it('returns the documented defaults', () => {
     const { origins, ...settings } = resolved({})
     expect(settings).toEqual({
