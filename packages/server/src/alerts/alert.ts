@@ -32,7 +32,7 @@ export interface Alert {
   readonly effect: string
   /** The new findings first. */
   readonly findings: readonly AlertFinding[]
-  /** The handlers whose outage is no longer reported, although no calls show a recovery. Missing if there are none. */
+  /** The handlers whose outage is no longer reported, although no calls show a recovery. Empty if a change is no longer reported, and otherwise missing. */
   readonly unrecovered?: readonly string[]
   /** The waivers that cover findings of the incident. */
   readonly waivers: readonly AlertWaiver[]

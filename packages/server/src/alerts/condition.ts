@@ -23,6 +23,8 @@ export interface AlertCondition {
   readonly problems: readonly string[]
   /** The titles of those that end in the same way after a repair and after the retention of their calls. Missing if there are none. */
   readonly expiring?: readonly string[]
+  /** The titles of those that report a change, which the next run no longer sees. Missing if there are none. */
+  readonly events?: readonly string[]
 }
 
 /** Null if the gate passes. */
@@ -31,6 +33,7 @@ export const alertConditionOf = (report: Report): AlertCondition | null => {
   const { impact, lifecycle } = report.cluster
   const failing = failingFindings(report)
   const expiring = failing.filter(({ canExpire }) => canExpire).map(({ summary }) => summary)
+  const events = failing.filter(({ isEvent }) => isEvent).map(({ summary }) => summary)
   const isBlind = lifecycle.state === 'no-contact' && impact.problem !== null
   return {
     severity:
@@ -49,6 +52,7 @@ export const alertConditionOf = (report: Report): AlertCondition | null => {
     }),
     problems: problemsIn(failing),
     ...(expiring.length > 0 && { expiring }),
+    ...(events.length > 0 && { events }),
   }
 }
 

@@ -58,6 +58,21 @@ it('does not say that a service works when the last call of its stopped loop is 
   ])
 })
 
+it('does not call a change resolved because the next check no longer sees it', async () => {
+  const [healthy, { gate, verdict, findings }] = [await reportOf('shop'), await reportOf('shop', failing())]
+  const change = { isEvent: true as const, summary: 'Payments has become public' }
+  const changed = {
+    ...healthy,
+    verdict,
+    gate: { ...gate, reasons: [] },
+    findings: findings.map((one) => ({ ...one, ...change })),
+  }
+  const { state } = afterRun(noIncidents, watched, changed)
+  const stored = alertStateIn(JSON.parse(JSON.stringify(state))) ?? expect.unreachable()
+  const alerts = afterRun(stored, watched, healthy).alerts.map(({ last }) => last)
+  expect(alertBodyOf(alerts, 'slack', 0)).toMatch(/Closed: .*is no longer reported.*may still be in effect/)
+})
+
 it('sends nothing while the calls cannot be read, and counts no relapse', async () => {
   const all = [...calls(-1, 0, 1), ...calls(0, 1, 8), ...calls(1, 30, 1)]
   const [broken, repaired] = [await reportAt(all, 0.5), await reportAt(all, 30)]

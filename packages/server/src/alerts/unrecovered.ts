@@ -19,7 +19,8 @@ export const withUnrecovered = (
     return ending === 'recovered' ? [] : { name: `${service}/${handler}`, reason: reasons[ending] }
   })
   const [first] = ended
-  if (first === undefined) return withExpired(content, report, { cluster, reported, recent })
+  const before = { cluster, reported, recent }
+  if (first === undefined) return withPastEvent(withExpired(content, report, before), report, before)
   const more = ended.length > 1 ? ` (and ${ended.length - 1} more)` : ''
   const news = `outage of ${first.name}${more} is no longer reported, ${first.reason}`
   const unrecovered = ended.map(({ name }) => name)
@@ -41,6 +42,20 @@ const withExpired = (content: AlertContent, report: Report, { cluster, reported 
   const effect = 'Either it was repaired, or Restate no longer retains the calls that showed it.'
   return report.gate.passed
     ? { ...content, answer: `${cluster}: ${news}`, effect }
+    : { ...content, effect: `${content.effect} ${news}. ${effect}` }
+}
+
+const withPastEvent = (
+  content: AlertContent,
+  report: Report,
+  { cluster, reported }: Before,
+): AlertContent => {
+  const [title] = reported?.events ?? []
+  if (title === undefined || report.findings.some(({ isEvent }) => isEvent)) return content
+  const news = `"${title}" is no longer reported`
+  const effect = 'It was a change since the run before it, and may still be in effect.'
+  return report.gate.passed
+    ? { ...content, unrecovered: [], answer: `${cluster}: ${news}`, effect }
     : { ...content, effect: `${content.effect} ${news}. ${effect}` }
 }
 
