@@ -4,6 +4,8 @@ import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { type Postgres, startPostgres } from '@restate-preflight/local-cluster'
 import { afterAll, beforeAll } from 'vitest'
+import { migrations as ofPostgres } from '../src/postgres/migrations.ts'
+import { migrations as ofSqlite } from '../src/sqlite/migrations.ts'
 
 /** A kind of database for the tests of a suite. */
 export interface TestBackend {
@@ -17,6 +19,8 @@ export interface TestBackend {
   bytes(hex: string): string
   /** The statement that marks a history as written by a much newer version. */
   readonly newerVersion: string
+  /** The statements that create an empty history of release 0.2.0. */
+  readonly schemaOfRelease: string
 }
 
 export const useSqlite = (): TestBackend => {
@@ -35,6 +39,7 @@ export const useSqlite = (): TestBackend => {
     table: (name) => name,
     bytes: (hex) => `x'${hex}'`,
     newerVersion: 'pragma user_version = 99',
+    schemaOfRelease: `${ofSqlite.slice(0, 4).join('')} pragma user_version = 4`,
   }
 }
 
@@ -51,5 +56,6 @@ export const usePostgres = (): TestBackend & { server(): Postgres } => {
     table: (name) => `restate_preflight.${name}`,
     bytes: (hex) => `'\\x${hex}'`,
     newerVersion: 'update restate_preflight.history_version set version = 99',
+    schemaOfRelease: `create schema restate_preflight; set search_path = restate_preflight; ${ofPostgres.slice(0, 2).join('')} update history_version set version = 2`,
   }
 }

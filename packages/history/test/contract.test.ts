@@ -4,6 +4,7 @@ import { type TestBackend, usePostgres, useSqlite } from './backends.ts'
 import { describeClocks } from './contract/clocks.ts'
 import { describeCopies } from './contract/copies.ts'
 import { describeFaults } from './contract/faults.ts'
+import { describeMigration } from './contract/migration.ts'
 import { describePostgres } from './contract/postgres.ts'
 import { describeProblems } from './contract/problems.ts'
 import { describeRuns } from './contract/runs.ts'
@@ -16,6 +17,7 @@ import { describeMetadata } from './contract/metadata.ts'
 const describeContract = (backend: TestBackend) => {
   describeRuns(backend)
   describeProblems(backend)
+  describeMigration(backend)
   describeServices(backend)
   describeMetadata(backend)
   describeClocks(backend)
