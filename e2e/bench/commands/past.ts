@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { DatabaseSync } from 'node:sqlite'
-import { hourMs } from '@restate-preflight/core/host'
+import { hourMs, instantOf } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { openHistory } from '@restate-preflight/history'
 
@@ -25,6 +25,7 @@ export const writePast = async (
       await history.record({ report: { ...varyTraffic(report, random), run } })
     }
   }
+  await writeIncidents(file, report, start, days)
   using db = new DatabaseSync(file)
   db.exec(`
     create temp table shift as with recursive shift (hours) as (
@@ -36,6 +37,52 @@ export const writePast = async (
     insert into hour select cluster, hour - hours, at - hours * ${hourMs}, numbers, fingerprint from shift, hour;
     update period set began = began - ${(days * 24 - 1) * hourMs}, since = since - ${(days * 24 - 1) * hourMs} where since = ${start};`)
   return ids.at(-1) ?? ''
+}
+
+/** Three outages a day, each with an incident of two alerts. */
+const writeIncidents = async (file: string, { run }: Report, end: number, days: number): Promise<void> => {
+  await using history = await openHistory(file, { synchronous: 'normal' })
+  using db = new DatabaseSync(file)
+  const addOutage = db.prepare(`
+    insert into period (cluster, kind, subject, value, label, began, since, until, ended)
+      select id, 'outage', 'handler Service0/add', '', :title, :since, :since, :until, :until from cluster`)
+  const [cluster, title] = [run.cluster ?? 'default', 'all calls to Service0/add fail']
+  const alerts = Array.from({ length: 3 * days - 1 }, (_, index) => {
+    const since = end - (3 * days - 1 - index) * 8 * hourMs
+    const times = {
+      since: instantOf(since),
+      lastSeenAt: instantOf(since + 120_000),
+      until: instantOf(since + 120_000),
+    }
+    addOutage.run({ title, since, until: since + 120_000 })
+    const incident = `incident${index}`
+    const findings = [
+      { check: 'services/calls-succeed', severity: 'high', summary: title, details: 'Error: timeout.' },
+    ]
+    const common = {
+      incident,
+      cluster,
+      profile: run.profile,
+      severity: 'critical',
+      answer: title,
+      problem: title,
+      effect: '',
+      run: null,
+    }
+    const course = {
+      since: times.since,
+      problems: [{ kind: 'outage', key: 'handler Service0/add', title, ...times }],
+      durationSeconds: 120,
+    }
+    return [
+      { revision: 1, status: 'firing', change: 'opened', changedAt: times.since, findings },
+      { revision: 2, status: 'resolved', change: 'resolved', changedAt: times.until, findings: [] },
+    ].map((own) => {
+      const id = `${incident}-${own.revision}`
+      return { id, body: { id, ...common, ...course, ...own }, receivers: [] }
+    })
+  })
+  await history.watch.change(cluster, () => ({ state: {}, alerts: alerts.flat() }))
 }
 
 const varyTraffic = (report: Report, random: () => number): Report => {

@@ -132,6 +132,8 @@ describe.skipIf(skip)(
       await page.locator('#connection.live').waitFor()
       expect(await page.locator('[data-name]:visible').allInnerTexts()).toEqual([idle[7]])
       expect(await page.getByRole('searchbox').inputValue()).toBe('statement 7')
+      // The filter also outlasts a reload, which is how the next test opens this page.
+      await page.getByRole('searchbox').clear()
     })
 
     it('has a page for a service, with its handlers, errors and releases', async () => {

@@ -29,7 +29,7 @@ export const withRecordedOutages = (report: Report, recorded: readonly RecordedO
     const age = elapsed(Date.parse(run.endedAt) - Date.parse(own.since))
     return {
       ...text,
-      problem: keepWords(text.problem, own.title, outage),
+      problem: keepWords(text.problem, own.title, mayAffectAll(outage, own.since, report)),
       effect: text.effect.replace(/^For [^.]*\./u, `For ${age}.`),
     }
   }
@@ -79,14 +79,26 @@ export const withRecordedOutages = (report: Report, recorded: readonly RecordedO
 }
 
 /** Words the problem of a run like the recorded title, unless the handler does clearly better now. */
-const keepWords = (problem: string, title: string, { level }: OutageReport): string => {
+const keepWords = (problem: string, title: string, isStillAll: boolean): string => {
   const worded = problem.replace(symptom, (now) => symptom.exec(title)?.[0] ?? now)
-  const isStillAll = title.startsWith('all ') && (level?.share ?? 0) >= nearlyAll
-  return isStillAll ? worded.replace(/^many /u, 'all ') : worded
+  return isStillAll && title.startsWith('all ') ? worded.replace(/^many /u, 'all ') : worded
 }
+
+/** The newest calls of a handler do not count as bad yet, so a lower share only shows an improvement if calls also succeed. */
+const mayAffectAll = (
+  { service, handler, level }: OutageReport,
+  since: string,
+  { cluster, run }: Report,
+): boolean => {
+  if ((level?.share ?? 0) >= nearlyAll) return true
+  const { handlers = [], stepSeconds = 0 } = cluster.services?.traffic ?? {}
+  const calls = handlers.find((one) => one.service === service && one.handler === handler)
+  if (calls?.isRetained !== true) return false
+  const isLastStepWithin = Date.parse(run.endedAt) - Date.parse(since) >= stepSeconds * 1_000
+  return !isLastStepWithin || calls.series?.medianMs.at(-1) == null
+}
+
+const nearlyAll = 0.9
 
 /** The two ways in which `handlerProblem` says that calls do not succeed. Slow calls still do, so their words are kept. */
 const symptom = / (?:fail|are stuck)$/u
-
-/** The newest calls of a handler do not count as bad yet, so its share moves around 1. */
-const nearlyAll = 0.9
