@@ -33,7 +33,7 @@ export {
 export { decodeMetadataValue } from './metadata/decode-metadata-value.ts'
 export { toRestatectlJson } from './metadata/restatectl-json.ts'
 export { codecName } from '@restate-preflight/core/model'
-export { base62Digits, toBase62 } from './base62.ts'
+export { base62Digits, toBase62 } from './metadata/base62.ts'
 export type { Unpack, Unpacked } from './metadata/schema-registry.ts'
 export { toCachedValue, toMetadataValue } from './metadata/metadata-value.ts'
 export type { VersionedValue } from './gen/restate/metadata.ts'

@@ -4,7 +4,7 @@
  * @packageDocumentation
  */
 
-import { toBase62 } from '../base62.ts'
+import { toBase62 } from './base62.ts'
 import type { BilrostMessage, BilrostType } from './bilrost.ts'
 import { type FlexMap, type FlexValue, isList, isMap } from './flex-value.ts'
 import type { FlexSelection } from './flexbuffers.ts'
