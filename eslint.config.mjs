@@ -4,6 +4,7 @@ import { defineConfig, globalIgnores } from 'eslint/config'
 import { importX } from 'eslint-plugin-import-x'
 import tseslint from 'typescript-eslint'
 import { listZones } from './tools/folder-order.mjs'
+import { namedErrorCodes } from './tools/named-error-codes.mjs'
 import { noLazyCycle } from './tools/no-lazy-cycle.mjs'
 import { onePlaceForWrites } from './tools/one-place-for-writes.mjs'
 
@@ -232,6 +233,12 @@ export default defineConfig(
     ignores: [...tests, 'packages/local-cluster/**', 'plugins/consistency/src/repairs.ts'],
     plugins: { advice: { rules: { 'one-place-for-writes': onePlaceForWrites } } },
     rules: { 'advice/one-place-for-writes': 'error' },
+  },
+  {
+    files: ['{packages,plugins}/*/src/**/*.ts'],
+    ignores: [...tests, 'packages/core/src/error/{catalogue,*-errors}.ts'],
+    plugins: { errors: { rules: { 'named-codes': namedErrorCodes } } },
+    rules: { 'errors/named-codes': 'error' },
   },
   packageRoots.map(orderFolders),
   {

@@ -1,9 +1,14 @@
 import { type Fact, facts, type MetadataDigest, type Snapshot, valueOf } from '@restate-preflight/core'
-import { actionsFor, describeNewerVersion, factOf, withFacts } from '@restate-preflight/core/host'
+import { actionsFor, describeNewerVersion, errorCodes, factOf, withFacts } from '@restate-preflight/core/host'
 import { undecodable } from './transport/fact-of-reply.ts'
 
 /** The errors that a changed table or format causes: a query that fails or is refused, and a value or reply that cannot be decoded. */
-const codes = new Set(['RP4021', 'RP2422', 'RP5001', 'RP5002'])
+const codes: ReadonlySet<string> = new Set([
+  errorCodes.adminApiError,
+  errorCodes.notAdminApi,
+  errorCodes.metadataUndecodable,
+  errorCodes.replyUndecodable,
+])
 
 /** Patch releases keep their formats. If Restate has a newer minor version, the errors that this can explain advise an upgrade first. */
 export const withAdviceForNewerServer = (snapshot: Snapshot): Snapshot => {
@@ -17,7 +22,8 @@ export const withAdviceForNewerServer = (snapshot: Snapshot): Snapshot => {
     if (fact.status !== 'unavailable' || !codes.has(fact.error.code) || fact.error.actions !== undefined)
       return fact
     // If the Admin API has answered, its port is right.
-    const isMisleading = fact.error.code === 'RP2422' && valueOf(snapshot, facts.adminApi) !== undefined
+    const isMisleading =
+      fact.error.code === errorCodes.notAdminApi && valueOf(snapshot, facts.adminApi) !== undefined
     return {
       ...fact,
       error: { ...fact.error, actions: [upgrade, ...(isMisleading ? [] : actionsFor(fact.error))] },

@@ -1,6 +1,7 @@
 import { setMaxListeners } from 'node:events'
 import { errorRecord, facts, type ErrorRecord, type Snapshot, valueOf } from '@restate-preflight/core'
 import {
+  errorCodes,
   factOf,
   isWithoutNodes,
   lifecycleOf,
@@ -124,7 +125,7 @@ export const openCluster = (options: ClusterOptions): Cluster => {
           adminUrl: api.value.address,
           hasCounted: valueOf(complete, facts.invocations) !== undefined,
         }
-      else if (api.error.code === 'RP4023') forgive(lastRead.adminUrl)
+      else if (api.error.code === errorCodes.servicesNotExamined) forgive(lastRead.adminUrl)
       return (await gateway?.describe(complete)) ?? complete
     } finally {
       running -= 1

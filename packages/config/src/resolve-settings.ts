@@ -1,6 +1,6 @@
 import { dirname } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
-import { builtinNamespaces, isRecord } from '@restate-preflight/core/host'
+import { builtinNamespaces, errorCodes, isRecord } from '@restate-preflight/core/host'
 import { servicesCollector } from './admin-settings.ts'
 import { applyClusterChecks } from './cluster-checks.ts'
 import { countedChecks } from './counted-checks.ts'
@@ -162,8 +162,12 @@ const refuseMisuse = (misuses: readonly Misuse[]): void => {
   const [first] = misuses.toSorted((a, b) => (a.kind === b.kind ? 0 : a.kind === 'flag' ? -1 : 1))
   if (first === undefined) return
   const message = misuses.map(({ name, reason }) => `${name}: ${reason}`).join('\n')
-  throw new PreflightError(first.kind === 'flag' ? 'RP1007' : 'RP1004', message, {
-    target: first.name,
-    ...(first.kind === 'environment' ? { fix: 'Fix or unset the environment variable.' } : {}),
-  })
+  throw new PreflightError(
+    first.kind === 'flag' ? errorCodes.invalidUsage : errorCodes.invalidConfiguration,
+    message,
+    {
+      target: first.name,
+      ...(first.kind === 'environment' ? { fix: 'Fix or unset the environment variable.' } : {}),
+    },
+  )
 }

@@ -46,7 +46,7 @@ export { type CallPlace, type CallReader, type DescribedCall, sqlText } from './
 export { builtinNamespaces, isBuiltin, isCustomCheck } from './checks/builtin.ts'
 export { neededFacts, pluginOf } from './checks/check.ts'
 export { type Collector, collectorOf, type PluginFact } from './checks/collector.ts'
-export { isIngressDenied, isSkipped, wasCutShort } from './model/error-record.ts'
+export { hasCode, isIngressDenied, isSkipped, wasCutShort } from './error/has-code.ts'
 export { deepFreeze } from './checks/deep-freeze.ts'
 export {
   compareSeverity,
@@ -82,7 +82,7 @@ export { viewWithRaftLeader } from './cluster/raft.ts'
 export { loopRestarts } from './cluster/restart-loop.ts'
 export { type StoppedPartition, stoppedPartitions, stuckPartitions } from './cluster/stopped-partitions.ts'
 export type { AbortCause } from './error/abort-cause.ts'
-export { errorCatalogue, errorLayers, isErrorCode } from './error/catalogue.ts'
+export { errorCatalogue, errorCodes, errorGroups, errorLayers, isErrorCode } from './error/catalogue.ts'
 export { fileProblem, orNotWritten } from './error/file-problem.ts'
 export { isProgramMissing } from './error/missing-program.ts'
 export { actionsFor, meaningOf } from './error/meaning.ts'

@@ -32,7 +32,8 @@ export { type Config, type ConfigFile, defineConfig, type Replaceable } from './
 export { derived, logWithId, type ReplicaOnNode, replicasIn } from './facts/derived.ts'
 export type { EarlierSnapshot, RecordedHistory } from './facts/earlier-run-facts.ts'
 export type { ErrorCode } from './error/catalogue.ts'
-export { type ErrorRecord, isOutOfReach, whyNotAsked } from './model/error-record.ts'
+export { isOutOfReach, whyNotAsked } from './error/has-code.ts'
+export type { ErrorRecord } from './model/error-record.ts'
 export { isSilence } from './facts/silence.ts'
 export { errorRecord, PreflightError } from './error/preflight-error.ts'
 export {

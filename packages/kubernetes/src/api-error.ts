@@ -1,5 +1,5 @@
 import { type ErrorCode, PreflightError } from '@restate-preflight/core'
-import { askedPauseMs, maskText } from '@restate-preflight/core/host'
+import { askedPauseMs, errorCodes, maskText } from '@restate-preflight/core/host'
 import { type ApiRequest, permissionOf } from './api-request.ts'
 
 /** The API of Kubernetes answered with an error. */
@@ -22,14 +22,21 @@ export const hasStatus = (error: unknown, status: number): boolean =>
   error instanceof ApiError && error.status === status
 
 const described = (request: ApiRequest, status: number, reason: string): readonly [ErrorCode, string] => {
-  if (status === 401) return ['RP2502', 'Kubernetes does not accept the credentials.']
+  if (status === 401)
+    return [errorCodes.loginToKubernetesFailed, 'Kubernetes does not accept the credentials.']
   // Admission and quotas also answer with 403. Only the authorizer names the user in this way.
   const [, user, verb] = /User "(.*?)" cannot (\w+) resource/.exec(reason) ?? []
   if (status === 403 && user !== undefined) {
     const permission = permissionOf(request).replace(/^\w+/, verb ?? request.verb)
-    return ['RP2503', `The Kubernetes user "${user}" lacks the permission to ${permission}.`]
+    return [
+      errorCodes.missingKubernetesPermission,
+      `The Kubernetes user "${user}" lacks the permission to ${permission}.`,
+    ]
   }
-  return ['RP2504', `Kubernetes could not ${permissionOf(request)}: ${reason.replace(/\.$/, '')}.`]
+  return [
+    errorCodes.kubernetesRequestFailed,
+    `Kubernetes could not ${permissionOf(request)}: ${reason.replace(/\.$/, '')}.`,
+  ]
 }
 
 /** The message of a `Status` object. Proxies answer with other text. */

@@ -15,6 +15,7 @@ import type { MetadataServerView } from '@restate-preflight/core/model'
 import {
   capturableFacts,
   deepFreeze,
+  errorCodes,
   findDeclaredSetting,
   snapshotFormat,
   snapshotSchemaVersion,
@@ -109,8 +110,8 @@ export const unprovisionedBuilder = (shape: Pick<ClusterShape, 'nodes'> = {}): C
   const ids = Array.from({ length: shape.nodes ?? 3 }, (_, index) => index + 1)
   const builder = builderOf([], [])
   for (const id of ids) builder.waiting(id)
-  for (const key of wellKnownKeys) builder.lose(facts.stored, key, 'RP4001')
-  for (const fact of factsOfCluster) builder.lose(fact, clusterSubject, 'RP4001')
+  for (const key of wellKnownKeys) builder.lose(facts.stored, key, errorCodes.storeNotProvisioned)
+  for (const fact of factsOfCluster) builder.lose(fact, clusterSubject, errorCodes.storeNotProvisioned)
   return builder
 }
 
@@ -177,7 +178,7 @@ const builderOf = (
         throw new Error(`the snapshot has no value for ${fact.id} of ${subject}`)
       return builder.set(fact, change(present.value as FactValue<D>), subject)
     },
-    lose: (fact, subject = clusterSubject, cause = 'RP2101') => {
+    lose: (fact, subject = clusterSubject, cause = errorCodes.connectionRefused) => {
       const error = typeof cause === 'string' ? errorRecord(cause, { target: subject }) : cause
       put(fact, subject, { status: 'unavailable', error, askedAt: testTime, gaveUpAt: testTime })
       return builder
@@ -187,7 +188,7 @@ const builderOf = (
       if (table.get(fact.id)?.size === 0) table.delete(fact.id)
       return builder
     },
-    down: (node, code = 'RP2101') => {
+    down: (node, code = errorCodes.connectionRefused) => {
       for (const fact of factsOfNodes) builder.lose(fact, node, code)
       for (const id of table.keys())
         if (findDeclaredSetting(id) !== undefined) builder.lose({ ...facts.settings, id }, node, code)
@@ -231,8 +232,8 @@ const builderOf = (
         .set(facts.ident, unprovisionedIdent(id), key)
         .set(facts.fingerprint, null, key)
         .set(facts.metadataServer, waitingMetadataServer, key)
-        .lose(facts.clusterState, key, 'RP4004')
-        .lose(facts.linearizableRead, key, 'RP4001')
+        .lose(facts.clusterState, key, errorCodes.serviceNotReady)
+        .lose(facts.linearizableRead, key, errorCodes.storeNotProvisioned)
       for (const fact of [facts.cachedNodesConfiguration, facts.cachedPartitionTable, facts.cachedLogs]) {
         builder.set(fact, { ...metadataDigest('nodes_config'), version: 0, bodyVersion: 0 }, key)
       }

@@ -1,4 +1,5 @@
 import { errorRecord, type ErrorCode, type FactDefinition, type Snapshot } from '@restate-preflight/core'
+import { errorCodes } from '@restate-preflight/core/host'
 
 /** A way in which a fact cannot be read. */
 export interface Fault {
@@ -13,17 +14,17 @@ export interface Fault {
 /** An example of each kind of error that checks may treat differently. `restate-preflight explain CODE` describes them. */
 export const faultCatalogue: readonly Fault[] = [
   { name: 'not captured', code: null, observed: false },
-  { name: 'not requested', code: 'RP6005', observed: false },
-  { name: 'unreachable from this machine only', code: 'RP6006', observed: true },
-  { name: 'cut off by the run timeout', code: 'RP6001', observed: false },
-  { name: 'interrupted', code: 'RP6002', observed: false },
-  { name: 'behind an untrusted certificate', code: 'RP2202', observed: true },
-  { name: 'access denied', code: 'RP3004', observed: true },
-  { name: 'undecodable', code: 'RP5002', observed: true },
-  { name: 'unreachable', code: 'RP2101', observed: true },
-  { name: 'on an unknown host', code: 'RP2001', observed: true },
-  { name: 'hung', code: 'RP3001', observed: true },
-  { name: 'not served yet', code: 'RP4004', observed: true },
+  { name: 'not requested', code: errorCodes.nodeSkipped, observed: false },
+  { name: 'unreachable from this machine only', code: errorCodes.outOfReach, observed: true },
+  { name: 'cut off by the run timeout', code: errorCodes.runTimedOut, observed: false },
+  { name: 'interrupted', code: errorCodes.interrupted, observed: false },
+  { name: 'behind an untrusted certificate', code: errorCodes.certificateNotTrusted, observed: true },
+  { name: 'access denied', code: errorCodes.accessDenied, observed: true },
+  { name: 'undecodable', code: errorCodes.replyUndecodable, observed: true },
+  { name: 'unreachable', code: errorCodes.connectionRefused, observed: true },
+  { name: 'on an unknown host', code: errorCodes.hostNameNotFound, observed: true },
+  { name: 'hung', code: errorCodes.noAnswer, observed: true },
+  { name: 'not served yet', code: errorCodes.serviceNotReady, observed: true },
 ]
 
 /** Makes a fact unavailable, for all subjects or for one. */

@@ -1,5 +1,5 @@
 import { facts, type Check, type FindingDraft, type Snapshot } from '@restate-preflight/core'
-import { collectorOf, type Judgement } from '@restate-preflight/core/host'
+import { collectorOf, errorCodes, type Judgement } from '@restate-preflight/core/host'
 import { faultCatalogue, withFault, type Fault } from './fault-catalogue.ts'
 import { draftsOf, messageIdOf, checkMistakesIn, observe, type Observed } from './observed.ts'
 import { sampleClusters } from './sample-clusters.ts'
@@ -10,7 +10,11 @@ import { sampleClusters } from './sample-clusters.ts'
  */
 const maxSubjects = 3
 const singleFaults = faultCatalogue.filter(
-  ({ code }) => code === null || code === 'RP6005' || code === 'RP6006' || code === 'RP3001',
+  ({ code }) =>
+    code === null ||
+    code === errorCodes.nodeSkipped ||
+    code === errorCodes.outOfReach ||
+    code === errorCodes.noAnswer,
 )
 
 /**
@@ -164,8 +168,8 @@ const isGiven = (fact: string | undefined): boolean =>
  * errors to a skip.
  */
 const isSkippedAnyway = ({ fault, sound }: Trial, target: string): boolean =>
-  fault.code === 'RP6005' ||
-  fault.code === 'RP6006' ||
+  fault.code === errorCodes.nodeSkipped ||
+  fault.code === errorCodes.outOfReach ||
   sound.judgements.some((judgement) => judgement.target.id === target && judgement.outcome.kind === 'skipped')
 
 /**

@@ -1,5 +1,5 @@
 import { facts, type Snapshot } from '@restate-preflight/core'
-import { withEarlierSnapshot } from '@restate-preflight/core/host'
+import { errorCodes, withEarlierSnapshot } from '@restate-preflight/core/host'
 import { cachedAt } from './cached-at.ts'
 import { clusterBuilder, unprovisionedBuilder, type ClusterBuilder } from './cluster-builder.ts'
 import { seeingDead } from './seeing-dead.ts'
@@ -24,7 +24,10 @@ export const sampleClusters = (): readonly Snapshot[] => [
 ]
 
 const withoutQuorum = (builder: ClusterBuilder): ClusterBuilder =>
-  builder.down('N2', 'RP3001').down('N3').lose(facts.linearizableRead, 'N1', 'RP4003')
+  builder
+    .down('N2', errorCodes.noAnswer)
+    .down('N3')
+    .lose(facts.linearizableRead, 'N1', errorCodes.noMetadataLeader)
 
 const starting = (builder: ClusterBuilder): ClusterBuilder =>
   builder.change(
@@ -90,8 +93,8 @@ const disordered = (builder: ClusterBuilder): ClusterBuilder =>
 const cutOff = (builder: ClusterBuilder): ClusterBuilder => {
   builder
     .lose(facts.advertised, 'N2')
-    .lose(facts.clusterState, 'N2', 'RP4004')
-    .lose(facts.linearizableRead, 'N3', 'RP4003')
+    .lose(facts.clusterState, 'N2', errorCodes.serviceNotReady)
+    .lose(facts.linearizableRead, 'N3', errorCodes.noMetadataLeader)
     .change(facts.metadataServer, (server) => ({ ...server, leader: null }), 'N3')
   for (const admin of ['N1', 'N3']) builder.change(facts.clusterState, seeingDead(2), admin)
   return builder

@@ -8,6 +8,7 @@ import {
 } from '@restate-preflight/core'
 import {
   actionText,
+  errorCodes,
   renderMessage,
   toAction,
   type FindingText,
@@ -46,7 +47,8 @@ export const withoutNodeNames = (judgements: readonly Judgement[], nameOf: NameO
 const sentencesIn = (outcome: Judgement['outcome'], nameOf: NameOf): readonly string[] => {
   if (outcome.kind === 'skipped') return [outcome.reason]
   // Other errors come from the snapshot.
-  if (outcome.kind === 'unknown') return outcome.error.code === 'RP6004' ? [outcome.error.message] : []
+  if (outcome.kind === 'unknown')
+    return outcome.error.code === errorCodes.noNodeAvailable ? [outcome.error.message] : []
   if (outcome.kind !== 'finding') return []
   return outcome.drafts.flatMap(({ texts, data }) => {
     const { summary, details, impact, actions } = renderMessage(texts, [data], nameOf)

@@ -1,5 +1,5 @@
 import { type CheckContext, clusterSubject, type ErrorRecord, facts } from '@restate-preflight/core'
-import { defaultOutageLimit, type HandlerOutage } from '@restate-preflight/core/helpers'
+import { defaultOutageLimit, wasNotRequested, type HandlerOutage } from '@restate-preflight/core/helpers'
 import type {
   Calls,
   Deployment,
@@ -97,6 +97,6 @@ export const handlerOutagesOf = ({
 }
 
 /** Whether a fact is missing because a snapshot is from a version that did not read it. */
-export const isUnread = ({ code }: ErrorRecord): boolean => ['RP6003', 'RP1210'].includes(code)
+export const isUnread = (error: ErrorRecord): boolean => wasNotRequested(error)
 
 type FailureContext = Pick<CheckContext<typeof failureFacts>, 'lifecycle' | 'look' | 'read' | 'unknown'>

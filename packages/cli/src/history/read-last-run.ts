@@ -8,6 +8,7 @@ import {
   valueOf,
 } from '@restate-preflight/core'
 import {
+  errorCodes,
   looksLikeDatabase,
   messageOf,
   toErrorRecord,
@@ -47,7 +48,11 @@ export const readLastRun = async (
       : keepIfOwn(await location.read(signal), snapshot, history)
   const whenLate = (): never => {
     const message = `${history} did not answer within ${options.timeoutMs / 1_000} s.`
-    throw new PreflightError(looksLikeDatabase(history) ? 'RP1242' : 'RP1221', message, { target: history })
+    throw new PreflightError(
+      looksLikeDatabase(history) ? errorCodes.historyDatabaseNotAvailable : errorCodes.historyNotAccessible,
+      message,
+      { target: history },
+    )
   }
   try {
     const last = await withDeadline(read, {
@@ -70,7 +75,7 @@ export const readLastRun = async (
 /** The usual advice for a missing history is to record a run. Under a mistyped name, that would start an empty one and end the refusal. */
 const describeFailure = (error: unknown): ErrorRecord => {
   const record = toErrorRecord(error)
-  if (record.code !== 'RP1224') return record
+  if (record.code !== errorCodes.notInHistory) return record
   const fix =
     'Name the history that your audits write, in --history, RESTATE_PREFLIGHT_HISTORY or the configuration.'
   return errorRecord('RP1224', { target: record.target, message: record.message, fix })

@@ -1,5 +1,5 @@
 import { type Config, type FactDefinition, type Plugin, PreflightError } from '@restate-preflight/core'
-import { collectorsOf, shellWord } from '@restate-preflight/core/host'
+import { collectorsOf, errorCodes, shellWord } from '@restate-preflight/core/host'
 import {
   type Plan,
   planChecks,
@@ -102,7 +102,7 @@ export const prepare = async (
     )
     return { plugins, collectors, config: loaded.config, plan: { ...plan, planned, required } }
   } catch (error) {
-    const unmatched = PreflightError.is(error) && error.code === 'RP1002' ? error.target : null
+    const unmatched = PreflightError.is(error) && error.code === errorCodes.noSuchCheck ? error.target : null
     throw unmatched === null ? error : unknownSelector(unmatched, plugins, loaded)
   }
 }

@@ -6,6 +6,9 @@ import {
   actionsFor,
   actionText,
   errorCatalogue,
+  errorCodes,
+  hasCode,
+  errorGroups,
   isErrorCode,
   toAction,
   toErrorRecord,
@@ -24,8 +27,9 @@ import { printable } from '@restate-preflight/reporters/formats'
 export const exitCodeFor = (error: unknown): number => {
   if (error instanceof Errors.ExitError) return error.oclif.exit ?? exitCodes.passed
   // Kubernetes could not be read.
-  if (PreflightError.is(error) && error.code.startsWith('RP25')) return exitCodes.inconclusive
-  if (PreflightError.is(error)) return error.code === 'RP9001' ? exitCodes.internal : exitCodes.usage
+  if (PreflightError.is(error) && error.code.startsWith(errorGroups.kubernetes)) return exitCodes.inconclusive
+  if (PreflightError.is(error))
+    return error.code === errorCodes.internalError ? exitCodes.internal : exitCodes.usage
   return isUsage(error) ? exitCodes.usage : exitCodes.internal
 }
 
@@ -50,7 +54,7 @@ export const describeError = (
   const paint = (format: 'red' | 'bold' | 'dim' | 'cyan', text: string) =>
     stream.color ? styleText(format, text, { validateStream: false }) : text
   const actions =
-    record.code === 'RP1007' && record.actions === undefined
+    record.code === errorCodes.invalidUsage && record.actions === undefined
       ? [helpFor(argv, commandIds)]
       : actionsFor(record)
   const steps = completeSteps(actions, { flags: clusterFlagsIn(argv) })
@@ -65,7 +69,9 @@ export const describeError = (
       : []),
   ]
   const stack =
-    ['RP9001', 'RP7010'].includes(record.code) && error instanceof Error && error.stack
+    hasCode(record, errorCodes.internalError, errorCodes.unhandledError) &&
+    error instanceof Error &&
+    error.stack
       ? printable(error.stack.split('\n')).map((line) => paint('dim', line))
       : []
   return `${[...lines, ...stack].join('\n')}\n`

@@ -1,5 +1,11 @@
 import { type Action, type ErrorRecord, preflight } from '@restate-preflight/core'
-import { actionText, commandText, toAction, withoutCredentials } from '@restate-preflight/core/host'
+import {
+  actionText,
+  commandText,
+  errorCodes,
+  toAction,
+  withoutCredentials,
+} from '@restate-preflight/core/host'
 
 /** If a URL among the arguments has caused the error, the error with the command that was probably meant. */
 export const withUrlAdvice = (
@@ -13,7 +19,7 @@ export const withUrlAdvice = (
   const shown = withoutCredentials(url)
   const [command = ''] = argv
   if (command === 'can-i') return aboutDeployment(record, argv, url)
-  const isCause = hasStrayWords || (record.code === 'RP1002' && record.target === url)
+  const isCause = hasStrayWords || (record.code === errorCodes.noSuchCheck && record.target === url)
   if (!isCause || !(command === url || clusterCommands.includes(command))) return record
   return {
     ...record,
@@ -42,8 +48,8 @@ const clusterCommands = ['check', 'status', 'gate', 'wait', 'capture', 'serve']
 const nodeSteps = ['stop', 'restart', 'remove', 'upgrade']
 
 const aboutDeployment = (record: ErrorRecord, argv: readonly string[], url: string): ErrorRecord => {
-  const isUnknownWord = record.code === 'RP1007' && record.target === url
-  const isTakenForNode = record.code === 'RP1047' || isUnknownWord
+  const isUnknownWord = record.code === errorCodes.invalidUsage && record.target === url
+  const isTakenForNode = record.code === errorCodes.noFabricAddress || isUnknownWord
   const shown = withoutCredentials(url)
   const withStep = (step: Action): ErrorRecord => ({
     ...record,

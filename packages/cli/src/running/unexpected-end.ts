@@ -1,6 +1,7 @@
 import { writeSync } from 'node:fs'
 import { inspect } from 'node:util'
 import { PreflightError } from '@restate-preflight/core'
+import { errorCodes } from '@restate-preflight/core/host'
 import { exitCodes } from '@restate-preflight/engine'
 import { describeError } from './errors.ts'
 import { isCommandRunning } from '../processes/run-command.ts'
@@ -31,7 +32,10 @@ export const exitOnUncaughtErrors = (argv: readonly string[]): (() => void) => {
 /** The errors of checks already name the check. */
 const explained = (thrown: unknown): Error => {
   const cause = thrown instanceof Error ? thrown : new Error(inspect(thrown))
-  if (!strayErrors.arePluginsSuspected() || (PreflightError.is(cause) && cause.code === 'RP7003'))
+  if (
+    !strayErrors.arePluginsSuspected() ||
+    (PreflightError.is(cause) && cause.code === errorCodes.invalidCheckResult)
+  )
     return cause
   return Object.assign(new PreflightError('RP7010', cause.message, { cause }), { stack: cause.stack ?? '' })
 }

@@ -1,4 +1,5 @@
 import { PreflightError, type ErrorCode } from '@restate-preflight/core'
+import { errorCodes } from '@restate-preflight/core/host'
 import type { AdminEndpoint } from '../options.ts'
 import { errorText } from './error-text.ts'
 import { openExchange, type AdminReply } from '../http/exchange.ts'
@@ -78,15 +79,18 @@ export const jsonOf = (
     new PreflightError(code, `${what}: ${reason}`, { target: url, ...(fix !== undefined && { fix }) })
   if (status === 401 || status === 403)
     throw failure(
-      'RP4020',
+      errorCodes.adminApiDeniedAccess,
       `HTTP ${status}, ${token === undefined ? 'and no token was sent' : 'the credentials were not accepted'}`,
       tokenFix,
     )
   if (status >= 300 && status < 400)
-    throw failure('RP2422', `redirects to ${hidden(URL.parse(location ?? '', url)?.origin ?? 'another URL')}`)
+    throw failure(
+      errorCodes.notAdminApi,
+      `redirects to ${hidden(URL.parse(location ?? '', url)?.origin ?? 'another URL')}`,
+    )
   const body = parsed(text)
   if (status >= 200 && status < 300) {
-    if (body === undefined) throw failure('RP2422', 'the response is not JSON')
+    if (body === undefined) throw failure(errorCodes.notAdminApi, 'the response is not JSON')
     return body
   }
   const message = refusalIn(text)
@@ -94,7 +98,11 @@ export const jsonOf = (
   const fix = lacksMemory(reason)
     ? 'The query engine has too little memory. Increase `admin.query-engine.memory-size` on the admin nodes.'
     : undefined
-  throw failure(status >= 500 || status === 429 ? 'RP4021' : 'RP2422', `HTTP ${status}${reason}`, fix)
+  throw failure(
+    status >= 500 || status === 429 ? errorCodes.adminApiError : errorCodes.notAdminApi,
+    `HTTP ${status}${reason}`,
+    fix,
+  )
 }
 
 /** Whether an error says that the query engine is out of memory. Sorts have their own wording. */

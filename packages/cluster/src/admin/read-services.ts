@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { compareText, type facts, PreflightError, type FactValue } from '@restate-preflight/core'
 import { hasAbility } from '@restate-preflight/core/helpers'
-import { countOf, instantOf, type serviceFacts } from '@restate-preflight/core/host'
+import { countOf, errorCodes, instantOf, type serviceFacts } from '@restate-preflight/core/host'
 import type { AdminApi, InvocationStatus } from '@restate-preflight/core/model'
 import type { CollectOptions } from '../options.ts'
 import { type AdminClient, lacksMemory } from './admin-client.ts'
@@ -201,7 +201,8 @@ export const rowsOf = async <Row>(
       })
     } catch (error) {
       const pauseMs = retryPausesMs[attempt]
-      if (pauseMs === undefined || !PreflightError.is(error) || error.code !== 'RP4021') throw error
+      if (pauseMs === undefined || !PreflightError.is(error) || error.code !== errorCodes.adminApiError)
+        throw error
       // A query that lacks memory would only load the server again.
       if (lacksMemory(error.message)) throw error
       // After the signal has fired, the next attempt fails with the reason.

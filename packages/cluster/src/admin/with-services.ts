@@ -10,6 +10,7 @@ import {
   type Snapshot,
 } from '@restate-preflight/core'
 import {
+  errorCodes,
   lifecycleOf,
   maskTexts,
   serviceFacts,
@@ -92,7 +93,7 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
         listeners.map((listener) => listener?.way).find(isBlocked)?.message ?? 'no Admin API was found',
       )
     return firstToAnswer(endpoints, signal, early).catch((error: unknown) => {
-      throw signal.aborted || !PreflightError.is(error) || error.code === 'RP2423'
+      throw signal.aborted || !PreflightError.is(error) || error.code === errorCodes.adminApiTimedOut
         ? error
         : leftOut(whyUnusable(error), error)
     })
@@ -240,15 +241,18 @@ const firstToAnswer = async (
 
 const whyUnusable = ({ code, target }: PreflightError): string => {
   const port = `port ${URL.parse(target ?? '')?.port || 'of the Admin API'}`
-  if (code === 'RP2420') return `${port} is closed to this machine`
-  return code === 'RP4020' ? `${port} requires a token` : `${port} does not answer like the Admin API`
+  if (code === errorCodes.adminApiNotReachable) return `${port} is closed to this machine`
+  return code === errorCodes.adminApiDeniedAccess
+    ? `${port} requires a token`
+    : `${port} does not answer like the Admin API`
 }
 
 /** `reason` is a clause that can follow "because". */
 const leftOut = (reason: string, cause?: PreflightError): PreflightError =>
   new PreflightError('RP4023', reason, { layers: cause === undefined ? [] : [cause.message] })
 
-const isLeftOut = (error: unknown): boolean => PreflightError.is(error) && error.code === 'RP4023'
+const isLeftOut = (error: unknown): boolean =>
+  PreflightError.is(error) && error.code === errorCodes.servicesNotExamined
 
 /** Responses are not validated field by field: one with another structure fails while it is converted. */
 export const recordOf = (error: unknown, factId: string): ErrorRecord =>

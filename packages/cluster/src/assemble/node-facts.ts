@@ -9,6 +9,7 @@ import {
   type FactDefinition,
   type UnavailableFact,
 } from '@restate-preflight/core'
+import { errorCodes, hasCode } from '@restate-preflight/core/host'
 import type { MetadataValue, NodesConfiguration } from '@restate-preflight/core/model'
 import type { Collected } from '../collect/collected.ts'
 import type { NodeReplies } from '../collect/contact.ts'
@@ -157,7 +158,9 @@ const linearizable = (
 
 /** If a node without the role answers, the fact is absent, not unavailable. */
 const isAbsent = (fact: Fact<unknown>, role: NodeFact['role'], member: SnapshotMember): boolean =>
-  fact.status === 'unavailable' && fact.error.code === 'RP3002' && hasRole(role, member) === false
+  fact.status === 'unavailable' &&
+  fact.error.code === errorCodes.notImplemented &&
+  hasRole(role, member) === false
 
 const hasRole = (role: NodeFact['role'], { contact, registered }: SnapshotMember): boolean | undefined => {
   if (role === null) return true
@@ -216,7 +219,7 @@ const advertisedFact = (
   if (!ident.ok) {
     const failure = factOfReply(ident, null)
     // No other node accepts such a certificate either, as soon as its open connections end.
-    return ['RP2203', 'RP2204'].includes(ident.error.code)
+    return hasCode(ident.error, errorCodes.certificateForAnotherHost, errorCodes.certificateOutOfDate)
       ? failure
       : unlessOutOfReach(failure, entry.key, collected)
   }

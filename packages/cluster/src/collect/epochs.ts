@@ -1,3 +1,4 @@
+import { errorCodes } from '@restate-preflight/core/host'
 import type { EpochMetadata, MetadataValue, PartitionTable } from '@restate-preflight/core/model'
 import type { StoreRead } from './read-through-any.ts'
 import type { TaskGroup } from './signals.ts'
@@ -32,7 +33,7 @@ export const createEpochReader = (
       const id = queue[next++] ?? 0
       // If the store hangs, only one group of reads waits for the deadline.
       const read: EpochRead = silence ?? (await readOne(id))
-      if (!read.reply.ok && read.reply.error.code === 'RP3001') silence = read
+      if (!read.reply.ok && read.reply.error.code === errorCodes.noAnswer) silence = read
       reads.set(id, read)
     }
     open -= 1

@@ -1,7 +1,7 @@
 import { errorRecord, nodeNames, type ErrorRecord, type NameOf } from '@restate-preflight/core'
 import { isGatewayFailure } from '@restate-preflight/core/helpers'
 import type { NodeView } from '@restate-preflight/core/model'
-import { errorCatalogue, isErrorCode } from '@restate-preflight/core/host'
+import { errorCatalogue, errorGroups, isErrorCode } from '@restate-preflight/core/host'
 import { rpcs, toClusterStateView } from '@restate-preflight/wire'
 import type { SnapshotMember, SnapshotMembers } from './members.ts'
 import { mapReply } from '../transport/reply.ts'
@@ -86,7 +86,7 @@ const unreachedOf = (
  * included: every pod should be reachable through it, so the checks of the node stay unknown, and are not skipped.
  */
 export const isUnconnected = (error: ErrorRecord): boolean =>
-  error.code.startsWith('RP2') && !isGatewayFailure(error)
+  error.code.startsWith(errorGroups.network) && !isGatewayFailure(error)
 
 interface View {
   readonly admin: Contact
@@ -128,10 +128,10 @@ const errorOf = ({ key, error }: Unreached, { replies: { ident } }: Contact, nam
   const admin =
     ident?.ok === true && ident.value.nodeId !== null ? nameOf(ident.value.nodeId.id) : 'an admin node'
   const known = isErrorCode(error.code) ? errorCatalogue[error.code] : undefined
-  const isKubernetes = error.code.startsWith('RP25')
+  const isKubernetes = error.code.startsWith(errorGroups.kubernetes)
   const reason = isKubernetes ? error.message : (known?.title ?? error.message)
   // Another network would not help if TLS fails, or if Kubernetes has lost the machine.
-  const fix = isKubernetes || error.code.startsWith('RP22') ? known?.fix[0] : undefined
+  const fix = isKubernetes || error.code.startsWith(errorGroups.tls) ? known?.fix[0] : undefined
   return errorRecord('RP6006', {
     target: key,
     message: `this machine cannot reach ${nameOf(key)} (${reason}), but ${admin} reports it as alive`,

@@ -1,3 +1,4 @@
+import { errorCodes } from '@restate-preflight/core/host'
 import {
   MetadataKind,
   rpcs,
@@ -89,7 +90,7 @@ const readConfiguration = async (
   const named = new Set<string | undefined>()
   for (let asks = 1; ; asks++) {
     const reply = await readKey(contact.proxy, 'nodes_config', decoders.nodesConfiguration, collection.call)
-    if (reply.ok || reply.error.code !== 'RP4001') return reply
+    if (reply.ok || reply.error.code !== errorCodes.storeNotProvisioned) return reply
     collection.found.unprovisionedPeer(reply.error)
     named.add(reply.error.peer)
     if (asks >= (named.size === 1 ? maxAsks.ofOneThatNamesOne : maxAsks.ofOneThatNamesSeveral)) return reply

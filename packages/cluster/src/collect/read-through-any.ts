@@ -1,4 +1,5 @@
 import { errorRecord, type ErrorRecord } from '@restate-preflight/core'
+import { errorCodes, errorGroups } from '@restate-preflight/core/host'
 import type { Reply } from '../transport/reply.ts'
 import { endOfRun } from '../transport/session.ts'
 import type { Route } from './contact.ts'
@@ -99,11 +100,11 @@ export const mostTelling = <T>(
  * disagrees), and failed connections.
  */
 const tellingRank = ({ code }: ErrorRecord): number => {
-  if (code === 'RP6001' || code === 'RP6002') return 0
-  if (code === 'RP4001') return 4
+  if (code === errorCodes.runTimedOut || code === errorCodes.interrupted) return 0
+  if (code === errorCodes.storeNotProvisioned) return 4
   // An error of a node that is just not the leader does not describe the store.
-  if (code === 'RP4002' || code === 'RP4007') return 5
-  if (code.startsWith('RP4')) return 1
-  if (code.startsWith('RP5')) return 2
-  return code === 'RP3001' ? 3 : 6
+  if (code === errorCodes.notMetadataLeader || code === errorCodes.notStoreMember) return 5
+  if (code.startsWith(errorGroups.restate)) return 1
+  if (code.startsWith(errorGroups.decoding)) return 2
+  return code === errorCodes.noAnswer ? 3 : 6
 }

@@ -1,4 +1,5 @@
 import { errorRecord, nodeKey, nodeName, type ErrorCode, type Fact } from '@restate-preflight/core'
+import { errorCodes } from '@restate-preflight/core/host'
 import type { NodeSettings, RegisteredNode } from '@restate-preflight/core/model'
 import type { Collected } from './collected.ts'
 import type { SettingsRead } from './settings.ts'
@@ -27,7 +28,7 @@ export const settingsFact = (
   if (value !== undefined && warning === undefined) return factOfReply({ ...reply, value }, keyOf(via))
   const { url } = via.session.address
   return unavailable(
-    errorRecord(warning === undefined ? 'RP4099' : codeOfWarning(warning), {
+    errorRecord(warning === undefined ? errorCodes.restateError : codeOfWarning(warning), {
       target: key,
       ...(warning !== undefined && isBrokenOff(warning)
         ? { fix: `Try again. If the error persists, check ${named} and its network connection.` }
@@ -50,8 +51,8 @@ const dataFusionAdvice = /[.\s]*This issue was likely caused by a bug in DataFus
 
 /** Nodes without the table, because of their version or configuration, cannot scan it. */
 const codeOfWarning = (warning: string): ErrorCode => {
-  if (isBrokenOff(warning)) return 'RP4012'
+  if (isBrokenOff(warning)) return errorCodes.peerSilent
   return /remote scanner/i.test(warning)
-    ? 'RP3002'
-    : (peerTexts.find(({ pattern }) => pattern.test(warning))?.code ?? 'RP4099')
+    ? errorCodes.notImplemented
+    : (peerTexts.find(({ pattern }) => pattern.test(warning))?.code ?? errorCodes.restateError)
 }

@@ -1,5 +1,5 @@
 import { PreflightError, type ErrorCode } from '@restate-preflight/core'
-import { formatDuration } from '@restate-preflight/core/host'
+import { errorCodes, formatDuration } from '@restate-preflight/core/host'
 import { classifyConnection, diagnosisOf } from '../errors/connection.ts'
 
 interface FailedFetch {
@@ -23,10 +23,18 @@ export const failureOf = ({
   timedOut,
 }: FailedFetch): PreflightError => {
   if (PreflightError.is(error)) return error
-  if (timedOut) return failure('RP5007', fact, what, target, `no response within ${timeoutMs} ms`, error)
+  if (timedOut)
+    return failure(
+      errorCodes.externalServiceSilent,
+      fact,
+      what,
+      target,
+      `no response within ${timeoutMs} ms`,
+      error,
+    )
   const { code, layers } = classifyConnection(target, diagnosisOf(rootOf(error)))
   return failure(
-    untrusted.includes(code) ? 'RP5009' : 'RP5007',
+    untrusted.includes(code) ? errorCodes.externalTlsFailed : errorCodes.externalServiceSilent,
     fact,
     what,
     target,
@@ -38,7 +46,7 @@ export const failureOf = ({
 /** The collector ended while the request was still running. */
 export const canceled = (fact: string, what: string, target: string): PreflightError =>
   failure(
-    'RP5007',
+    errorCodes.externalServiceSilent,
     fact,
     what,
     target,
@@ -47,7 +55,7 @@ export const canceled = (fact: string, what: string, target: string): PreflightE
 
 /** There was a response, but it cannot be used. */
 export const unusable = (fact: string, what: string, target: string, reason: string): PreflightError =>
-  failure('RP5008', fact, what, target, reason)
+  failure(errorCodes.unusableExternalResponse, fact, what, target, reason)
 
 /** The status of a response is not 2xx. */
 export const describeStatus = (
@@ -83,7 +91,8 @@ export const describePause = (
 
 /** Whether a request had no response, although neither side has refused a certificate. */
 export const isUnanswered = (error: unknown): boolean =>
-  PreflightError.is(error) && (error.code === 'RP5007' || error.code === 'RP2420')
+  PreflightError.is(error) &&
+  (error.code === errorCodes.externalServiceSilent || error.code === errorCodes.adminApiNotReachable)
 
 const explainStatus = (
   fact: string,
@@ -110,7 +119,12 @@ const explainStatus = (
 }
 
 /** Errors of a connection in which one side does not trust the other. */
-const untrusted: readonly string[] = ['RP2202', 'RP2203', 'RP2204', 'RP2205']
+const untrusted: readonly string[] = [
+  errorCodes.certificateNotTrusted,
+  errorCodes.certificateForAnotherHost,
+  errorCodes.certificateOutOfDate,
+  errorCodes.clientCertificateRejected,
+]
 
 const failure = (
   code: ErrorCode,

@@ -2,7 +2,12 @@ import { unescape } from 'node:querystring'
 import type { HttpClient, HttpReply, HttpRequest } from '@restate-preflight/core'
 import type { Json } from '@restate-preflight/core/model'
 import { PreflightError } from '@restate-preflight/core'
-import { askedPauseMs, type DeclaredFields, hasUnencodedPassword } from '@restate-preflight/core/host'
+import {
+  askedPauseMs,
+  type DeclaredFields,
+  errorCodes,
+  hasUnencodedPassword,
+} from '@restate-preflight/core/host'
 import { Agent, fetch, H2CClient, Pool } from 'undici'
 import { hasWarnings, jsonOf, mayLackRows, refusalIn } from '../admin/admin-client.ts'
 import { openExchange } from '../http/exchange.ts'
@@ -198,7 +203,12 @@ export const openHttpClient = ({ fact, tls = {}, admin, signal }: HttpClientOpti
             await request('HEAD', url, settings, { redirect: 'manual' })
             return true
           } catch (error) {
-            if (!PreflightError.is(error) || error.code !== 'RP5007' || signal.aborted) throw error
+            if (
+              !PreflightError.is(error) ||
+              error.code !== errorCodes.externalServiceSilent ||
+              signal.aborted
+            )
+              throw error
           }
         }
         return false

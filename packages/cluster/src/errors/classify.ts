@@ -1,5 +1,5 @@
 import { errorRecord, type ErrorCode, type ErrorRecord } from '@restate-preflight/core'
-import { maskText } from '@restate-preflight/core/host'
+import { errorCodes, maskText } from '@restate-preflight/core/host'
 import { plainAddress } from '@restate-preflight/core/model'
 import {
   innermost,
@@ -61,7 +61,10 @@ const meaningOf = (failure: CallFailure): Meaning =>
   // A web page can look like a gRPC message, but its headers do not.
   (failure.contentType?.startsWith('application/grpc') === true
     ? (serviceMeaning(failure) ?? statusMeaning(failure))
-    : foreignMeaning(failure)) ?? { code: 'RP3099', message: `${failure.url}: ${failure.details}` }
+    : foreignMeaning(failure)) ?? {
+    code: errorCodes.grpcError,
+    message: `${failure.url}: ${failure.details}`,
+  }
 
 /** The meaning of a response that is not gRPC, or of no response. */
 const foreignMeaning = (failure: CallFailure): Meaning | null => {
@@ -72,14 +75,17 @@ const foreignMeaning = (failure: CallFailure): Meaning | null => {
   // grpc-js reports HTTP 404 as UNIMPLEMENTED.
   if (role !== undefined && status === codes.unimplemented)
     return {
-      code: 'RP3002',
+      code: errorCodes.notImplemented,
       message: `${url} does not provide ${service}, because it does not have the role ${role}`,
     }
   if (contentType !== null)
-    return { code: 'RP2303', message: `${url} ${foreignAnswer(contentType, details)}` }
+    return { code: errorCodes.notFabricPort, message: `${url} ${foreignAnswer(contentType, details)}` }
   return status === codes.internal
-    ? { code: 'RP2302', message: `${url}: ${details}` }
-    : { code: 'RP2104', message: `${url} closed the connection before it answered ${method}` }
+    ? { code: errorCodes.http2Failed, message: `${url}: ${details}` }
+    : {
+        code: errorCodes.connectionClosed,
+        message: `${url} closed the connection before it answered ${method}`,
+      }
 }
 
 /** `answers with HTTP 404 instead of gRPC`. grpc-js reports the HTTP status only as text, and only if it is an error. */
@@ -97,9 +103,9 @@ const serviceMeaning = ({ url, details, leader, status }: CallFailure): Meaning 
   const target = peer ?? url
   if (notLeaderText.test(details)) {
     return leader === null
-      ? { code: 'RP4003', target, message: `${through} does not know a metadata leader` }
+      ? { code: errorCodes.noMetadataLeader, target, message: `${through} does not know a metadata leader` }
       : {
-          code: 'RP4002',
+          code: errorCodes.notMetadataLeader,
           target,
           message: `${through} is not the metadata leader; the leader is ${namedIn(leader)}`,
         }
@@ -115,10 +121,10 @@ const serviceMeaning = ({ url, details, leader, status }: CallFailure): Meaning 
   if (peer === null) return null
   const transport = peerTexts.find(({ pattern }) => pattern.test(details))
   if (transport !== undefined) {
-    const verb = transport.code === 'RP4011' ? 'cannot reach' : 'gets no answer from'
+    const verb = transport.code === errorCodes.peerUnreachable ? 'cannot reach' : 'gets no answer from'
     return { code: transport.code, target: peer, message: `${url} ${verb} ${peer}` }
   }
-  return status === 4 ? null : { code: 'RP4099', message: `${url}: ${shortened(details)}` }
+  return status === 4 ? null : { code: errorCodes.restateError, message: `${url}: ${shortened(details)}` }
 }
 
 /** Parses `{"node_id":1,"address":"http://10.0.0.1:5122/"}`. */
@@ -136,7 +142,7 @@ const statusMeaning = ({ url, method, status, details, waitedMs }: CallFailure):
   // The ingress port answers like this since 1.8.
   if (status === codes.unimplemented && onEveryFabricPort.has(method)) {
     return {
-      code: 'RP2303',
+      code: errorCodes.notFabricPort,
       message: `${url} answers with gRPC, but not as the fabric port of a Restate node`,
     }
   }
@@ -145,15 +151,15 @@ const statusMeaning = ({ url, method, status, details, waitedMs }: CallFailure):
     /received message larger than max(?: \(\d+ vs\.? (\d+)\))?/i.exec(details) ?? []
   if (isTooLarge !== undefined) {
     const limit = maxBytes === undefined ? 'the size limit' : `the limit of ${Number(maxBytes) / 2 ** 20} MiB`
-    return { code: 'RP3003', message: `the reply of ${url} to ${method} exceeds ${limit}` }
+    return { code: errorCodes.replyTooLarge, message: `the reply of ${url} to ${method} exceeds ${limit}` }
   }
   // The server also applies our deadline, and may be faster.
-  const code = /timeout expired/i.test(details) ? 'RP3001' : statusCodes[status]
+  const code = /timeout expired/i.test(details) ? errorCodes.noAnswer : statusCodes[status]
   if (code === undefined) return null
   return {
     code,
     message:
-      code === 'RP3001'
+      code === errorCodes.noAnswer
         ? `${url} accepted ${method} but did not answer within ${Math.round(waitedMs)} ms`
         : `${url} ${method}: ${shortened(details)}`,
   }
@@ -169,20 +175,20 @@ const ours: ReadonlySet<number> = new Set([codes.deadlineExceeded, codes.outOfRa
 
 /** The meaning of a gRPC code if no text matches. */
 const statusCodes: Readonly<Record<number, ErrorCode>> = {
-  1: 'RP3006',
-  2: 'RP4099',
-  3: 'RP4099',
-  4: 'RP3001',
-  5: 'RP4099',
-  6: 'RP4099',
-  7: 'RP3004',
-  8: 'RP3005',
-  9: 'RP4099',
-  11: 'RP3003',
-  12: 'RP3002',
-  13: 'RP4099',
-  14: 'RP4099',
-  16: 'RP3004',
+  1: errorCodes.callCancelled,
+  2: errorCodes.restateError,
+  3: errorCodes.restateError,
+  4: errorCodes.noAnswer,
+  5: errorCodes.restateError,
+  6: errorCodes.restateError,
+  7: errorCodes.accessDenied,
+  8: errorCodes.tooManyRequests,
+  9: errorCodes.restateError,
+  11: errorCodes.replyTooLarge,
+  12: errorCodes.notImplemented,
+  13: errorCodes.restateError,
+  14: errorCodes.restateError,
+  16: errorCodes.accessDenied,
 }
 
 const statusNames: Readonly<Record<number, string>> = {

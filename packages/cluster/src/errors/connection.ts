@@ -1,5 +1,5 @@
 import { errorRecord, type ErrorCode, type ErrorRecord } from '@restate-preflight/core'
-import { codeOf, messageOf, secondOf } from '@restate-preflight/core/host'
+import { codeOf, errorCodes, messageOf, secondOf } from '@restate-preflight/core/host'
 import type { Instant } from '@restate-preflight/core/model'
 
 /** The stage of a connection attempt. */
@@ -88,26 +88,31 @@ const explanationOf = ({ stage, obstacle }: Diagnosis): Explanation => {
     case 'error':
       return fromCode(stage, obstacle)
     case 'closed':
-      return { code: 'RP2104', what: 'the peer closed the connection before it answered' }
+      return { code: errorCodes.connectionClosed, what: 'the peer closed the connection before it answered' }
     case 'answered-as':
       return foreign[obstacle.protocol]
     case 'none':
-      return { code: 'RP2302', what: 'the HTTP/2 connection was not established in time' }
+      return { code: errorCodes.http2Failed, what: 'the HTTP/2 connection was not established in time' }
   }
 }
 
 const silence = (stage: ConnectionStage, waitedMs: number): Explanation => {
   const ms = Math.round(waitedMs)
-  if (stage === 'dns') return { code: 'RP2002', what: `the DNS server did not answer within ${ms} ms` }
-  if (stage === 'tcp' || stage === 'socket') return { code: 'RP2103', what: `no connection within ${ms} ms` }
-  return { code: 'RP3001', what: `it accepted the connection but did not answer within ${ms} ms` }
+  if (stage === 'dns')
+    return { code: errorCodes.dnsDidNotAnswer, what: `the DNS server did not answer within ${ms} ms` }
+  if (stage === 'tcp' || stage === 'socket')
+    return { code: errorCodes.connectionTimedOut, what: `no connection within ${ms} ms` }
+  return { code: errorCodes.noAnswer, what: `it accepted the connection but did not answer within ${ms} ms` }
 }
 
 const foreign: Readonly<Record<'http1' | 'tls' | 'plaintext' | 'other', Explanation>> = {
-  http1: { code: 'RP2301', what: 'it supports HTTP/1, but not HTTP/2' },
-  other: { code: 'RP2301', what: 'it does not support HTTP/2' },
-  tls: { code: 'RP2206', what: 'it requires TLS, but the address starts with http://' },
-  plaintext: { code: 'RP2201', what: 'it does not use TLS, but the address starts with https://' },
+  http1: { code: errorCodes.notHttp2, what: 'it supports HTTP/1, but not HTTP/2' },
+  other: { code: errorCodes.notHttp2, what: 'it does not support HTTP/2' },
+  tls: { code: errorCodes.plaintextForTlsPort, what: 'it requires TLS, but the address starts with http://' },
+  plaintext: {
+    code: errorCodes.tlsForPlaintextPort,
+    what: 'it does not use TLS, but the address starts with https://',
+  },
 }
 
 type ErrorObstacle = Extract<Obstacle, { readonly kind: 'error' }>
@@ -118,9 +123,13 @@ const fromCode = (stage: ConnectionStage, { code, text, certificate }: ErrorObst
     const detail = certificate === undefined ? undefined : certificateDetails[known.code]?.(certificate)
     return { code: known.code, what: `${known.what} (${code})${detail === undefined ? '' : `: ${detail}`}` }
   }
-  if (stage === 'dns') return { code: 'RP2002', what: `the DNS server failed: ${text}` }
-  if (stage === 'tls') return { code: 'RP2202', what: `the TLS handshake failed: ${text}` }
-  return { code: stage === 'tcp' || stage === 'socket' ? 'RP2102' : 'RP2104', what: text }
+  if (stage === 'dns') return { code: errorCodes.dnsDidNotAnswer, what: `the DNS server failed: ${text}` }
+  if (stage === 'tls')
+    return { code: errorCodes.certificateNotTrusted, what: `the TLS handshake failed: ${text}` }
+  return {
+    code: stage === 'tcp' || stage === 'socket' ? errorCodes.hostUnreachable : errorCodes.connectionClosed,
+    what: text,
+  }
 }
 
 /** What is needed to fix the certificate. */
@@ -132,49 +141,61 @@ const certificateDetails: { readonly [Code in ErrorCode]?: (certificate: SeenCer
 }
 
 const codes: readonly (Explanation & { readonly pattern: RegExp })[] = [
-  { pattern: /ENOTFOUND|ENODATA/, code: 'RP2001', what: 'host name not found' },
+  { pattern: /ENOTFOUND|ENODATA/, code: errorCodes.hostNameNotFound, what: 'host name not found' },
   {
     pattern: /EAI_AGAIN|EAI_FAIL|ESERVFAIL|ETIMEOUT\b/,
-    code: 'RP2002',
+    code: errorCodes.dnsDidNotAnswer,
     what: 'the DNS server did not answer',
   },
-  { pattern: /ENOENT/, code: 'RP2102', what: 'there is no such socket on this machine' },
-  { pattern: /EACCES|EPERM/, code: 'RP2102', what: 'this user may not open the socket' },
-  { pattern: /ECONNREFUSED/, code: 'RP2101', what: 'connection refused' },
+  { pattern: /ENOENT/, code: errorCodes.hostUnreachable, what: 'there is no such socket on this machine' },
+  { pattern: /EACCES|EPERM/, code: errorCodes.hostUnreachable, what: 'this user may not open the socket' },
+  { pattern: /ECONNREFUSED/, code: errorCodes.connectionRefused, what: 'connection refused' },
   {
     pattern: /EHOSTUNREACH|ENETUNREACH|EHOSTDOWN|ENETDOWN|EADDRNOTAVAIL/,
-    code: 'RP2102',
+    code: errorCodes.hostUnreachable,
     what: 'host unreachable',
   },
-  { pattern: /ETIMEDOUT/, code: 'RP2103', what: 'connection timed out' },
+  { pattern: /ETIMEDOUT/, code: errorCodes.connectionTimedOut, what: 'connection timed out' },
   {
     pattern:
       /WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG|HTTP_REQUEST|BAD_RECORD_TYPE|wrong version number|packet length too long/,
-    code: 'RP2201',
+    code: errorCodes.tlsForPlaintextPort,
     what: 'it does not use TLS, but the address starts with https://',
   },
-  { pattern: /ERR_TLS_CERT_ALTNAME_INVALID/, code: 'RP2203', what: 'the certificate is for another host' },
+  {
+    pattern: /ERR_TLS_CERT_ALTNAME_INVALID/,
+    code: errorCodes.certificateForAnotherHost,
+    what: 'the certificate is for another host',
+  },
   {
     pattern: /CERT_HAS_EXPIRED|CERT_NOT_YET_VALID/,
-    code: 'RP2204',
+    code: errorCodes.certificateOutOfDate,
     what: 'the certificate is not valid at this time',
   },
-  { pattern: /ALERT_CERTIFICATE_EXPIRED/, code: 'RP2205', what: 'the client certificate has expired' },
+  {
+    pattern: /ALERT_CERTIFICATE_EXPIRED/,
+    code: errorCodes.clientCertificateRejected,
+    what: 'the client certificate has expired',
+  },
   {
     pattern: /ALERT_BAD_CERTIFICATE|ALERT_UNKNOWN_CA|ALERT_CERTIFICATE_UNKNOWN/,
-    code: 'RP2205',
+    code: errorCodes.clientCertificateRejected,
     what: 'it does not trust the client certificate',
   },
   {
     pattern: /ALERT_CERTIFICATE_REQUIRED|HANDSHAKE_FAILURE/,
-    code: 'RP2205',
+    code: errorCodes.clientCertificateRejected,
     what: 'it requires a trusted client certificate',
   },
   {
     pattern:
       /SELF_SIGNED|UNABLE_TO_VERIFY|UNABLE_TO_GET_ISSUER|CERT_UNTRUSTED|INVALID_CA|CERT_SIGNATURE_FAILURE/,
-    code: 'RP2202',
+    code: errorCodes.certificateNotTrusted,
     what: 'the certificate is not trusted',
   },
-  { pattern: /ECONNRESET|EPIPE|ECONNABORTED/, code: 'RP2104', what: 'the peer closed the connection' },
+  {
+    pattern: /ECONNRESET|EPIPE|ECONNABORTED/,
+    code: errorCodes.connectionClosed,
+    what: 'the peer closed the connection',
+  },
 ]

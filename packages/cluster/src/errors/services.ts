@@ -1,4 +1,5 @@
 import type { ErrorCode } from '@restate-preflight/core'
+import { errorCodes } from '@restate-preflight/core/host'
 import { plainAddress } from '@restate-preflight/core/model'
 
 /** Part of an error text that is stable across versions of Restate, with its meaning. */
@@ -12,16 +13,16 @@ export interface ServiceText {
  * Errors of a peer come before transport errors, because a forwarded text contains both.
  */
 export const serviceTexts: readonly ServiceText[] = [
-  { pattern: /has not been provisioned yet/i, code: 'RP4001' },
-  { pattern: /different cluster: cluster (name|fingerprint) mismatch/i, code: 'RP4009' },
-  { pattern: /cannot serve read-only queries yet/i, code: 'RP4005' },
-  { pattern: /lost leadership/i, code: 'RP4006' },
-  { pattern: /not being part of the metadata store cluster/i, code: 'RP4007' },
-  { pattern: /metadata server is shut down/i, code: 'RP4008' },
-  { pattern: /no known metadata server/i, code: 'RP4010' },
-  { pattern: /svc is not ready yet/i, code: 'RP4004' },
-  { pattern: /unknown metadata kind/i, code: 'RP3002' },
-  { pattern: /\btable '[^']*' not found/i, code: 'RP3002' },
+  { pattern: /has not been provisioned yet/i, code: errorCodes.storeNotProvisioned },
+  { pattern: /different cluster: cluster (name|fingerprint) mismatch/i, code: errorCodes.differentCluster },
+  { pattern: /cannot serve read-only queries yet/i, code: errorCodes.metadataLeaderNotReady },
+  { pattern: /lost leadership/i, code: errorCodes.metadataLeadershipLost },
+  { pattern: /not being part of the metadata store cluster/i, code: errorCodes.notStoreMember },
+  { pattern: /metadata server is shut down/i, code: errorCodes.metadataServerStopped },
+  { pattern: /no known metadata server/i, code: errorCodes.noMetadataServerConfigured },
+  { pattern: /svc is not ready yet/i, code: errorCodes.serviceNotReady },
+  { pattern: /unknown metadata kind/i, code: errorCodes.notImplemented },
+  { pattern: /\btable '[^']*' not found/i, code: errorCodes.notImplemented },
 ]
 
 /** If the trailer is set, the member knows the leader. Otherwise, it does not. */
@@ -29,11 +30,14 @@ export const notLeaderText = /\bnot leader\b/i
 
 /** Transport errors between a node and its peer, as worded by tonic. */
 export const peerTexts: readonly ServiceText[] = [
-  { pattern: /tcp connect error|dns error|connection refused|connect throttled/i, code: 'RP4011' },
+  {
+    pattern: /tcp connect error|dns error|connection refused|connect throttled/i,
+    code: errorCodes.peerUnreachable,
+  },
   {
     pattern:
       /http2 error|h2 protocol error|connection reset|broken pipe|keep-?alive timed out|timeout expired|transport error/i,
-    code: 'RP4012',
+    code: errorCodes.peerSilent,
   },
 ]
 
@@ -57,7 +61,10 @@ export const rolesOfServices: Readonly<Record<string, string>> = {
 }
 
 /** Errors about the called node, even if a peer reports them. All others are about the peer. */
-export const ofTheAsked: ReadonlySet<ErrorCode> = new Set(['RP4001', 'RP4010'])
+export const ofTheAsked: ReadonlySet<ErrorCode> = new Set([
+  errorCodes.storeNotProvisioned,
+  errorCodes.noMetadataServerConfigured,
+])
 
 /** The end of an error text. The prefixes of Restate and tonic contain no information. */
 export const innermost = (text: string): string =>

@@ -1,5 +1,5 @@
 import { PreflightError } from '@restate-preflight/core'
-import { codeOf, formatDuration } from '@restate-preflight/core/host'
+import { codeOf, errorCodes, formatDuration } from '@restate-preflight/core/host'
 import { classifyConnection, diagnosisOf } from '../errors/connection.ts'
 import type { AdminEndpoint } from '../options.ts'
 import { readBody } from './body.ts'
@@ -119,12 +119,16 @@ const connectionFailure = (
   const diagnosis = diagnosisOf(cause)
   const { code, message, layers } = classifyConnection(url, diagnosis)
   const fix = tlsFixes[code]
-  return new PreflightError(diagnosis.stage === 'tls' ? 'RP2421' : 'RP2420', `${message}${way}`, {
-    target: url,
-    layers,
-    cause,
-    ...(fix !== undefined && { fix }),
-  })
+  return new PreflightError(
+    diagnosis.stage === 'tls' ? errorCodes.adminApiTlsFailed : errorCodes.adminApiNotReachable,
+    `${message}${way}`,
+    {
+      target: url,
+      layers,
+      cause,
+      ...(fix !== undefined && { fix }),
+    },
+  )
 }
 
 /** By the code that the same failure has at a node. */

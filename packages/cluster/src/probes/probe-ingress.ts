@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { errorRecord, type ErrorRecord } from '@restate-preflight/core'
-import type { Passage } from '@restate-preflight/core/host'
+import { errorCodes, type Passage } from '@restate-preflight/core/host'
 import type { IngressProbes } from '@restate-preflight/core/model'
 import { createLimiter } from '../transport/limiter.ts'
 import type { Meter } from '../transport/meter.ts'
@@ -177,7 +177,10 @@ const errorOf = (
     case 'broken':
       return errorRecord('RP2402', { target, message: `${target} closed the connection` })
     case 'response': {
-      const code = response.status === 401 || response.status === 403 ? 'RP2403' : 'RP2402'
+      const code =
+        response.status === 401 || response.status === 403
+          ? errorCodes.ingressDeniedAccess
+          : errorCodes.unusableIngressResponse
       return errorRecord(code, { target, message: `${target} answers with HTTP ${response.status}` })
     }
   }

@@ -12,6 +12,7 @@ import {
 } from '@restate-preflight/core'
 import { ingressNodes } from '@restate-preflight/core/helpers'
 import {
+  errorCodes,
   factOf,
   isWithoutNodes,
   lifecycleOf,
@@ -56,7 +57,7 @@ export const createProber = (options: ClusterOptions, now: () => Date): Prober =
     const startedMs = performance.now()
     if (known !== undefined && startedMs < known.untilMs) return known.results
     const results = await greet(ingress)
-    if (results?.error?.code === 'RP2401' && performance.now() - startedMs > wastedMs)
+    if (results?.error?.code === errorCodes.ingressNotReachable && performance.now() - startedMs > wastedMs)
       avoided.set(ingress.address.url, { untilMs: startedMs + avoidMs, results })
     return results
   }

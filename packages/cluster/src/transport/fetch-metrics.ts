@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http'
 import { errorRecord, type ErrorCode } from '@restate-preflight/core'
+import { errorCodes } from '@restate-preflight/core/host'
 import type { Address } from '../address.ts'
 import { type OutgoingRequest, request } from '../http/request.ts'
 import { tlsOptionsFor, type TlsMaterial } from '../tls.ts'
@@ -23,19 +24,19 @@ export const fetchMetrics = async (
   if (!result.ok) {
     const waitedMs = Math.round(performance.now() - startedAt)
     return result.exceeded === null
-      ? failed('RP2104', `${url} closed the connection before it answered GET /metrics`)
-      : failed('RP3001', `${url} accepted GET /metrics but did not answer within ${waitedMs} ms`)
+      ? failed(errorCodes.connectionClosed, `${url} closed the connection before it answered GET /metrics`)
+      : failed(errorCodes.noAnswer, `${url} accepted GET /metrics but did not answer within ${waitedMs} ms`)
   }
   if (result.value === null)
     return failed(
-      'RP3003',
+      errorCodes.replyTooLarge,
       `the reply of ${url} to GET /metrics exceeds the limit of ${maxBytes / 2 ** 20} MiB`,
     )
   const { status, bytes } = result.value
   received(bytes.length)
   if (status === 200) return { ok: true, value: bytes.toString('utf8') }
   return failed(
-    status === 404 ? 'RP3002' : 'RP2303',
+    status === 404 ? errorCodes.notImplemented : errorCodes.notFabricPort,
     `${url} answers GET /metrics with HTTP status ${status}`,
   )
 }

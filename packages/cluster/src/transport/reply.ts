@@ -1,4 +1,5 @@
 import type { ErrorRecord } from '@restate-preflight/core'
+import { errorCodes } from '@restate-preflight/core/host'
 import type { Instant } from '@restate-preflight/core/model'
 
 /** The result of a request to a node. Errors are values, not exceptions. */
@@ -26,4 +27,5 @@ export const mapReply = <T, U>(reply: Reply<T>, map: (value: T) => U): Reply<U> 
   reply.ok ? { ...reply, value: map(reply.value) } : reply
 
 /** Whether the deadline passed without a reply. */
-export const isTimeout = (reply: Reply<unknown>): boolean => !reply.ok && reply.error.code === 'RP3001'
+export const isTimeout = (reply: Reply<unknown>): boolean =>
+  !reply.ok && reply.error.code === errorCodes.noAnswer

@@ -1,5 +1,5 @@
 import { errorRecord, type ErrorRecord } from '@restate-preflight/core'
-import { type AbortCause, errorKind, type Passage } from '@restate-preflight/core/host'
+import { type AbortCause, errorCodes, errorKind, type Passage } from '@restate-preflight/core/host'
 import { rpcs, type QueryName, type Rpc, type RpcEffect } from '@restate-preflight/wire'
 import type { Address } from '../address.ts'
 import { classifyConnection, type SeenCertificate } from '../errors/connection.ts'
@@ -153,7 +153,7 @@ export const openSession = (address: Address, options: SessionOptions): Session 
         const tookMs = Math.round((performance.now() - sentAt) * 10) / 10
         return { ...outcome, askedAt, readAt: options.now().toISOString(), tookMs }
       }
-      if (outcome.error.code === 'RP3001') isSilent = true
+      if (outcome.error.code === errorCodes.noAnswer) isSilent = true
       const error = signal.aborted ? outcome.error : await explained(outcome.error, passage, signal)
       return refuse(signal.aborted ? endOfRun(signal) : error)
     })

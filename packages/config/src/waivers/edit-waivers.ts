@@ -1,4 +1,5 @@
 import { PreflightError } from '@restate-preflight/core'
+import { errorCodes } from '@restate-preflight/core/host'
 import { mebibyte, pastLimit, waiverLimits } from '../file/limits.ts'
 import { formatPath } from '../validation/refusal.ts'
 import { maxWaivers, readWaivers, waiversVersion } from './read-waivers.ts'
@@ -82,7 +83,7 @@ const verifyReadable = (text: string, file: string, context: WaiverContext): str
     readWaivers(text, file, context)
     return text
   } catch (error) {
-    throw PreflightError.is(error) && error.code === 'RP1026' ? refuseChange(error) : error
+    throw PreflightError.is(error) && error.code === errorCodes.fileTooLarge ? refuseChange(error) : error
   }
 }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { toAction, type ActionText } from '../steps/action.ts'
 import issued from './issued-codes.json' with { type: 'json' }
-import { errorCatalogue, errorLayers, isErrorCode, retiredErrorCodes } from './catalogue.ts'
+import { errorCatalogue, errorCodes, errorLayers, isErrorCode, retiredErrorCodes } from './catalogue.ts'
 import { actionsFor } from './meaning.ts'
 import { errorRecord, PreflightError, toErrorRecord } from './preflight-error.ts'
 
@@ -30,6 +30,10 @@ describe('the error catalogue', () => {
     expect(fixes.map(toAction).filter(({ text }) => /`restat(ectl|e-preflight) /.test(text))).toEqual([])
     for (const { command } of fixes.map(toAction))
       if (command !== undefined) expect(command).toMatch(/^(restate-preflight|restatectl|kubectl) /)
+  })
+
+  it('gives each code a name of its own', () => {
+    expect(Object.values(errorCodes)).toEqual(codes)
   })
 
   it('never reuses a retired code', () => {

@@ -32,16 +32,19 @@ export const errorCatalogue = define({
   ...usageErrors,
   ...configureErrors,
   RP1101: {
+    name: 'pluginNotFound',
     title: 'plugin not found',
     meaning: 'There is no package or file with this name from `plugins`.',
     fix: ['Install the package in the folder of the configuration, or correct the path.'],
   },
   RP1102: {
+    name: 'pluginFailedToLoad',
     title: 'plugin failed to load',
     meaning: 'The plugin threw an exception while it was loaded.',
     fix: ['Fix the plugin, or remove it from `plugins`.'],
   },
   RP1103: {
+    name: 'pluginLoadTimedOut',
     title: 'plugin took too long to load',
     meaning: 'The plugin was not loaded within the time limit.',
     fix: [
@@ -49,16 +52,19 @@ export const errorCatalogue = define({
     ],
   },
   RP1104: {
+    name: 'invalidPlugin',
     title: 'invalid plugin',
     meaning: 'The module does not export the result of `definePlugin`, or one of its checks is invalid.',
     fix: ['Correct what the message shows. A plugin exports the result of `definePlugin` as default.'],
   },
   RP1105: {
+    name: 'unsupportedPluginApiVersion',
     title: 'unsupported plugin API version',
     meaning: 'The plugin needs a plugin API version that this version of restate-preflight does not support.',
     fix: ['Update the plugin or restate-preflight, so that both use the same API version.'],
   },
   RP1106: {
+    name: 'duplicateCheckId',
     title: 'duplicate check ID',
     meaning: 'Two loaded checks have the same ID.',
     fix: ['Give each check its own ID, and list each plugin only once in `plugins`.'],
@@ -67,16 +73,19 @@ export const errorCatalogue = define({
   ...nodeErrors,
   ...kubernetesErrors,
   RP5001: {
+    name: 'metadataUndecodable',
     title: 'metadata value cannot be decoded',
     meaning: 'The value in the metadata store is damaged or has an unknown format.',
     fix: [{ text: 'Run', command: preflight('check', 'consistency/metadata-decodable') }],
   },
   RP5002: {
+    name: 'replyUndecodable',
     title: 'reply cannot be decoded',
     meaning: 'The reply is not a valid message of this service.',
     fix: ['Check that the address belongs to a Restate node, and that its version is supported.'],
   },
   RP5010: {
+    name: 'metadataTooLarge',
     title: 'not enough memory for a metadata value',
     meaning: 'The value needs more memory than restate-preflight may use. It may be intact.',
     fix: [
@@ -85,22 +94,26 @@ export const errorCatalogue = define({
     ],
   },
   RP6001: {
+    name: 'runTimedOut',
     title: 'run timed out',
     meaning: 'The timeout for the whole run expired before this could be read.',
     fix: ['Increase --timeout, or select fewer checks.'],
   },
   RP6002: {
+    name: 'interrupted',
     title: 'interrupted',
     meaning: 'The run was interrupted before this could be read.',
     fix: ['Run the command again.'],
   },
   RP6003: {
+    name: 'notInSnapshot',
     title: 'not in the snapshot',
     meaning:
       'The snapshot does not contain this fact. It was created for other checks or by an older version.',
     fix: ['Create a new snapshot with this version and the same plugins.'],
   },
   RP6004: {
+    name: 'noNodeAvailable',
     title: 'no node available',
     meaning: 'None of the nodes that answer could provide this data.',
     fix: [
@@ -108,12 +121,14 @@ export const errorCatalogue = define({
     ],
   },
   RP6005: {
+    name: 'nodeSkipped',
     title: 'node skipped',
     meaning:
       'With --single-address, only the given nodes are read. Other nodes are skipped: they neither pass nor fail.',
     fix: ['To read all nodes, remove --single-address.'],
   },
   RP6006: {
+    name: 'outOfReach',
     title: 'not reachable from this machine',
     meaning:
       'This machine cannot connect to the node, but the cluster reports it as alive. Checks that need an answer from the node itself skip it.',
@@ -122,12 +137,14 @@ export const errorCatalogue = define({
     ],
   },
   RP6007: {
+    name: 'stuckOrBusy',
     title: 'leader may be stuck or busy',
     meaning:
       'The leader of a partition has records to apply. One snapshot cannot show whether it makes progress, and no second one was available.',
     fix: ['Run the check again. If you used `--confirm off`, remove it.'],
   },
   RP6008: {
+    name: 'clusterChanged',
     title: 'cluster changed during the check',
     meaning:
       'A node, a connection between nodes, a partition or the metadata store stopped working during the last re-check, so earlier results are out of date.',
@@ -137,27 +154,32 @@ export const errorCatalogue = define({
     ],
   },
   RP6009: {
+    name: 'notKnownYet',
     title: 'not known yet after a start',
     meaning:
       'A node that has just started does not know yet what a check needs. It finds out within a minute.',
     fix: ['Run the check again in a minute.'],
   },
   RP7001: {
+    name: 'checkThrew',
     title: 'check threw an exception',
     meaning: 'This is a bug in the check, not a problem of the cluster.',
     fix: ['Fix the check, or report the error to its author. Until then, skip the check with --skip.'],
   },
   RP7002: {
+    name: 'checkTimedOut',
     title: 'check took too long',
     meaning: 'The check did not finish in time. This is a bug in the check, not a problem of the cluster.',
     fix: ['Fix the check, or report the error to its author. Until then, skip the check with --skip.'],
   },
   RP7003: {
+    name: 'invalidCheckResult',
     title: 'check returned an invalid result',
     meaning: 'The check is asynchronous, returned a value, or reported too many findings.',
     fix: ['Fix the check, or report the error to its author. Until then, skip the check with --skip.'],
   },
   RP7010: {
+    name: 'unhandledError',
     title: 'unhandled error, probably in a plugin',
     meaning:
       'An error was thrown outside of any check or collector, so custom checks may have missed a finding.',
@@ -166,6 +188,7 @@ export const errorCatalogue = define({
     ],
   },
   RP9001: {
+    name: 'internalError',
     title: 'internal error',
     meaning: 'restate-preflight failed because of a bug.',
     fix: ['Report the error message, with a snapshot if you have one.'],
@@ -174,6 +197,22 @@ export const errorCatalogue = define({
 
 /** A code of the catalogue: `RP` and four digits. The first digit is the layer. */
 export type ErrorCode = keyof typeof errorCatalogue
+
+/** The codes by their names, for code that decides by an error: `error.code === errorCodes.notInSnapshot`. */
+export const errorCodes = Object.fromEntries(
+  Object.entries(errorCatalogue).map(([code, { name }]) => [name, code]),
+) as { readonly [Code in ErrorCode as (typeof errorCatalogue)[Code]['name']]: Code }
+
+/** How the codes of one subject begin. */
+export const errorGroups = {
+  network: 'RP2',
+  tls: 'RP22',
+  kubernetes: 'RP25',
+  restate: 'RP4',
+  decoding: 'RP5',
+  run: 'RP6',
+  checks: 'RP7',
+} as const
 
 /** Codes that are no longer used. They must not be reused. */
 export const retiredErrorCodes: readonly string[] = [

@@ -4,6 +4,7 @@ import type { ErrorDefinition } from './error-definition.ts'
 /** The errors of `can-i configure`. */
 export const configureErrors = {
   RP1080: {
+    name: 'serverProgramNotUsable',
     title: 'server program not usable',
     meaning: 'The command in --server did not run, or did not answer like restate-server.',
     fix: [
@@ -12,6 +13,7 @@ export const configureErrors = {
     ],
   },
   RP1081: {
+    name: 'settingsNotReadable',
     title: 'settings not readable',
     meaning: 'A file with settings for Restate could not be read, or its form was not understood.',
     fix: [

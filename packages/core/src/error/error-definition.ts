@@ -13,6 +13,8 @@ export type ErrorKind = 'no-route' | 'connect-timeout' | 'connection-failed' | '
 
 /** The meaning of a code. Codes are never renamed or reused. */
 export interface ErrorDefinition {
+  /** Its name in `errorCodes`. Users only see the code and the title. */
+  readonly name: string
   readonly title: string
   /**
    * Without a kind, the error says nothing about the node: it was not asked, the run ended early, or this machine lacks DNS, certificates

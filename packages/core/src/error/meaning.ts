@@ -1,7 +1,7 @@
 import { toAction, type Action } from '../steps/action.ts'
 import { mayBeOperated, openThePorts } from './operator.ts'
 import type { ClusterState, NodeState } from '../model/state.ts'
-import { errorCatalogue, isErrorCode, type ErrorCode } from './catalogue.ts'
+import { errorCatalogue, errorCodes, isErrorCode, type ErrorCode } from './catalogue.ts'
 import type { ErrorRecord } from '../model/error-record.ts'
 import { lifecycleMeanings } from './lifecycle-meanings.ts'
 
@@ -38,7 +38,9 @@ export const actionsFor = (
   situation?: StatesAtError,
 ): readonly Action[] =>
   actions ?? [
-    ...(code === 'RP2103' && mayBeOperated(target ?? '') ? [{ text: openThePorts }] : []),
+    ...(code === errorCodes.connectionTimedOut && mayBeOperated(target ?? '')
+      ? [{ text: openThePorts }]
+      : []),
     ...(isErrorCode(code) ? meaningOf(code, situation).actions : []),
   ]
 

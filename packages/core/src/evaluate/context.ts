@@ -15,6 +15,7 @@ import { mistakeIn } from './finding-mistake.ts'
 import type { EvaluationInput, Outcome } from './outcome.ts'
 import { fileThatCreated } from './place.ts'
 import { targetsOf } from './targets.ts'
+import { errorCodes } from '../error/catalogue.ts'
 
 /** This file, as stack traces name it. The first stack trace of a process is slow, and most runs need none. */
 export const contextFile = (): string => fileThatCreated(new Error('here'))
@@ -67,7 +68,7 @@ export const contextFor = (
       return fact.status === 'unavailable' ? [fact.error] : []
     })
     // A failure is a better reason than a node that was skipped on purpose.
-    const error = errors.find(({ code }) => code !== 'RP6005') ?? errors[0]
+    const error = errors.find(({ code }) => code !== errorCodes.nodeSkipped) ?? errors[0]
     return error === undefined ? subjects : end({ kind: 'unknown', error })
   }
   const all = (definition: FactDefinition<unknown>): ReadonlyMap<string, unknown> =>
@@ -84,7 +85,7 @@ export const contextFor = (
   const previousOf = (definition: FactDefinition<unknown>, subject: string): readonly unknown[] => {
     const fact = snapshot.previous?.[definition.id]?.[subject]
     // The fact was read, but redacted from this file.
-    if (fact?.status === 'unavailable' && fact.error.code === 'RP1220')
+    if (fact?.status === 'unavailable' && fact.error.code === errorCodes.redactedFromCapture)
       end({ kind: 'unknown', error: fact.error })
     if (fact?.status !== 'collected') return []
     cited.push(() => [{ definition, subject, fact, isPrevious: true }])

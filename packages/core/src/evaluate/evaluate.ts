@@ -6,7 +6,7 @@ import { errorRecord, PreflightError, toErrorRecord } from '../error/index.ts'
 import { clusterSubject } from '../facts/fact.ts'
 import { deepFreeze } from '../checks/deep-freeze.ts'
 import type { Target } from '../checks/finding.ts'
-import { isOutOfReach } from '../model/error-record.ts'
+import { isOutOfReach } from '../error/has-code.ts'
 import type { Lifecycle } from '../model/state.ts'
 import { resolveOptions } from '../checks/option.ts'
 import { messageOf } from '../words/unknown-values.ts'
@@ -17,6 +17,7 @@ import { messageWithPlace } from './place.ts'
 import { isAboutStep, outOfScope, singleAddressOnly } from './scope.ts'
 import { targetsOf } from './targets.ts'
 import { whyTooOld } from '../versions/too-old.ts'
+import { errorCodes, errorGroups } from '../error/catalogue.ts'
 
 /** Maximum number of findings for one target. */
 const maxFindingsPerTarget = 10_000
@@ -70,9 +71,9 @@ const optionsOf = (
     const [problem] = problems
     if (problem === undefined) return { values: deepFreeze(values) as CheckOptions }
     const reason = `its options are invalid: ${[...problem.path, problem.reason].join(': ')}`
-    return { outcome: failed('RP7001', check, reason) }
+    return { outcome: failed(errorCodes.checkThrew, check, reason) }
   } catch (thrown) {
-    return { outcome: failed('RP7001', check, messageOf(thrown)) }
+    return { outcome: failed(errorCodes.checkThrew, check, messageOf(thrown)) }
   }
 }
 
@@ -107,13 +108,20 @@ const judge = (check: Check, target: Target, input: EvaluationInput): Outcome =>
     if (hasReturned) throw lateReport(check)
     drafts.push(draft)
     if (drafts.length > maxFindingsPerTarget)
-      end(failed('RP7003', check, `it reported more than ${maxFindingsPerTarget} findings for one target`))
+      end(
+        failed(
+          errorCodes.invalidCheckResult,
+          check,
+          `it reported more than ${maxFindingsPerTarget} findings for one target`,
+        ),
+      )
   }
   try {
     const result = check.run(contextFor(check, target, input, { add, end }))
     if (isAsynchronous(result))
-      return failed('RP7003', check, '`run` is asynchronous; it must be synchronous')
-    if (result !== undefined && verdict === undefined) return failed('RP7003', check, mistakeOf(result))
+      return failed(errorCodes.invalidCheckResult, check, '`run` is asynchronous; it must be synchronous')
+    if (result !== undefined && verdict === undefined)
+      return failed(errorCodes.invalidCheckResult, check, mistakeOf(result))
   } catch (thrown) {
     if (verdict === undefined) return thrownBy(check, thrown)
   } finally {
@@ -138,9 +146,9 @@ const mistakeOf = (result: unknown): string =>
     : '`run` returned a value; call `report(…)` to report a finding'
 
 const thrownBy = (check: Check, thrown: unknown): Outcome => {
-  if (PreflightError.is(thrown) && thrown.code.startsWith('RP7'))
+  if (PreflightError.is(thrown) && thrown.code.startsWith(errorGroups.checks))
     return { kind: 'error', error: { ...toErrorRecord(thrown), target: check.id } }
-  return failed('RP7001', check, messageWithPlace(thrown, contextFile()))
+  return failed(errorCodes.checkThrew, check, messageWithPlace(thrown, contextFile()))
 }
 
 /** Targets that were not asked on purpose, or that only this machine cannot reach, are skipped instead of unknown. */
@@ -148,7 +156,9 @@ const withoutWhatWasNotAsked = (outcome: Outcome): Outcome => {
   if (outcome.kind !== 'unknown') return outcome
   if (isOutOfReach(outcome.error))
     return { kind: 'skipped', reason: 'this machine cannot reach nodes that are alive', outOfReach: true }
-  return outcome.error.code === 'RP6005' ? { kind: 'skipped', reason: singleAddressOnly } : outcome
+  return outcome.error.code === errorCodes.nodeSkipped
+    ? { kind: 'skipped', reason: singleAddressOnly }
+    : outcome
 }
 
 const failed = (code: 'RP7001' | 'RP7003', check: Check, reason: string): Outcome => ({

@@ -1,7 +1,7 @@
 import type { Check } from '../checks/check.ts'
 import { collectorOf } from '../checks/collector.ts'
 import { facts } from '../facts/facts.ts'
-import { areServicesLeftOut, wasNotRequested } from '../model/error-record.ts'
+import { areServicesLeftOut, wasNotRequested } from '../error/has-code.ts'
 import { factOf, type Snapshot, valueOf } from '../snapshot/snapshot.ts'
 
 /** Whether a check reads facts from the Admin API. */

@@ -1,6 +1,6 @@
 import type { Fact } from './fact.ts'
 import type { Ident } from '../model/index.ts'
-import { errorCatalogue, isErrorCode } from '../error/catalogue.ts'
+import { errorCatalogue, errorGroups, isErrorCode } from '../error/catalogue.ts'
 import type { ErrorDefinition, ErrorKind } from '../error/error-definition.ts'
 import type { ErrorRecord } from '../model/error-record.ts'
 
@@ -14,7 +14,8 @@ export const isDown = (ident: Fact<Ident> | undefined): boolean =>
 export const isSilence = (error: Coded): boolean => errorKind(error) !== undefined
 
 /** Whether Kubernetes failed on the way to a node, for example a port-forward. That says nothing about the node. */
-export const isGatewayFailure = (error: Coded): boolean => error.code.startsWith('RP25') && !isSilence(error)
+export const isGatewayFailure = (error: Coded): boolean =>
+  error.code.startsWith(errorGroups.kubernetes) && !isSilence(error)
 
 /**
  * Whether the host does not respond at all, or its name is unknown here. The node may run and be cut off from this machine. A host that refuses

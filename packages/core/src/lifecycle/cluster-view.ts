@@ -1,5 +1,5 @@
 import { facts } from '../facts/facts.ts'
-import { isOutOfReach } from '../model/error-record.ts'
+import { isOutOfReach } from '../error/has-code.ts'
 import type {
   EpochMetadata,
   Ident,
@@ -15,6 +15,7 @@ import { factOf, valueOf, valuesOf, type NodeEntry, type Snapshot } from '../sna
 import type { ClusterStateView } from '../model/index.ts'
 import type { LinearizableRead } from '../facts/facts.ts'
 import type { NameOf } from '../words/words.ts'
+import { errorCodes } from '../error/catalogue.ts'
 
 /** The facts of a snapshot that the states of nodes and cluster depend on, looked up once. */
 export interface ClusterView {
@@ -100,7 +101,7 @@ const absentKeysIn = (snapshot: Snapshot): readonly string[] => {
     partition_table: facts.partitionTable,
   }).flatMap(([key, definition]) => {
     const fact = factOf(snapshot, definition, clusterSubject)
-    return fact.status === 'unavailable' && fact.error.code === 'RP4004' ? [key] : []
+    return fact.status === 'unavailable' && fact.error.code === errorCodes.serviceNotReady ? [key] : []
   })
   return [...new Set([...absent, ...lacking])]
 }

@@ -14,6 +14,7 @@ import { unreachable } from './node/unreachable.ts'
 import { zombie } from './node/zombie.ts'
 import type { NodeLifecycle, NodeState, Stage } from '../model/state.ts'
 import { canFollow } from './transition.ts'
+import { errorCodes } from '../error/catalogue.ts'
 
 /**
  * The states of a node in the order in which they are tested. The first one that applies is the state of the node, and the last one
@@ -45,7 +46,7 @@ export const nodeStateOf = (view: ClusterView, node: NodeEntry): NodeLifecycle =
 /** Whether a node was skipped on purpose. Its state is then irrelevant for the cluster. */
 export const wasNotAsked = (view: ClusterView, { key }: NodeEntry): boolean => {
   const fact = factOfNode(view, key)
-  return fact?.status === 'unavailable' && fact.error.code === 'RP6005'
+  return fact?.status === 'unavailable' && fact.error.code === errorCodes.nodeSkipped
 }
 
 /** Whether a node in the state `before` can later be in the state `after`. `reached` is from `facts.earlierSnapshot`. */

@@ -11,6 +11,7 @@ import { agree } from '../words/words.ts'
 import { planProvision, provisionCommand, type ProvisionPlan } from './provision-plan.ts'
 import type { AnsweringNode, ReviewLine, ReviewTopic } from './review-line.ts'
 import { cutOffFromThemselves } from '../cluster/own-address.ts'
+import { errorCodes } from '../error/catalogue.ts'
 
 /** A review of an unprovisioned cluster: whether it is ready to be provisioned. */
 export interface ProvisionReview {
@@ -240,7 +241,7 @@ const metadataAddressesLine = (
   // Only a metadata server can confirm that there is no cluster yet.
   const unconfirmed = nodes.filter(({ address }) => {
     const read = factOf(snapshot, facts.linearizableRead, address)
-    return read.status === 'unavailable' && read.error.code !== 'RP4001'
+    return read.status === 'unavailable' && read.error.code !== errorCodes.storeNotProvisioned
   })
   if (unconfirmed.length > 0)
     return line(
@@ -268,7 +269,9 @@ const metadataAddressesLine = (
  */
 const versionsLine = (nodes: readonly AnsweringNode[], asked: AskedPeers): ReviewLine => {
   const generationOf = ({ address }: AnsweringNode): string | null => {
-    const error = asked.get(address)?.find(({ error: { code } }) => code === 'RP4001')?.error
+    const error = asked
+      .get(address)
+      ?.find(({ error: { code } }) => code === errorCodes.storeNotProvisioned)?.error
     if (error === undefined) return null
     return error.grpcStatus === 'INTERNAL' ? '1.6 or older' : '1.7 or later'
   }

@@ -3,7 +3,7 @@
  * @packageDocumentation
  */
 
-import { isOutOfReach } from '../model/error-record.ts'
+import { isOutOfReach } from '../error/has-code.ts'
 import { isSilence } from '../facts/silence.ts'
 import type { Fact } from '../facts/fact.ts'
 import { isArriving } from '../cluster/states-in.ts'

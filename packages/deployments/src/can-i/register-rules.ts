@@ -1,6 +1,6 @@
 import { type ActionText, agree, counted, type ErrorRecord, facts, valueOf } from '@restate-preflight/core'
 import { changeCalls, restate, selectionOf } from '@restate-preflight/core/helpers'
-import { countOf, deploymentFacts, elapsed, lifecycleOf } from '@restate-preflight/core/host'
+import { countOf, deploymentFacts, elapsed, errorCodes, lifecycleOf } from '@restate-preflight/core/host'
 import type { OpenCalls } from '@restate-preflight/core/model'
 import { findEvidence, noEvidence, shortList } from '@restate-preflight/engine/parts'
 import type { BreakingChange } from './breaking-changes.ts'
@@ -23,7 +23,7 @@ import { registryFull } from './registry-size.ts'
 type Objections = DeploymentRule<RegisterSituation>['objections']
 
 const subjectOf = ({ code }: ErrorRecord, usual: string): string =>
-  code === 'RP4035' ? 'the manifest of the copy' : usual
+  code === errorCodes.serviceCopyNotReadable ? 'the manifest of the copy' : usual
 
 const dryRunFailed: Objections = ({ snapshot }) => {
   const [ofApi] = errorsOf(snapshot, facts.adminApi)
@@ -31,7 +31,9 @@ const dryRunFailed: Objections = ({ snapshot }) => {
   return errorsOf(snapshot, deploymentFacts.registration).map((error) => {
     const objection = unreadObjection(subjectOf(error, 'the result of the registration'), error)
     const wait = 'Check that the Restate nodes reach the endpoint: the dry run waits for it.'
-    return error.code === 'RP2423' ? { ...objection, steps: [wait, ...(objection.steps ?? [])] } : objection
+    return error.code === errorCodes.adminApiTimedOut
+      ? { ...objection, steps: [wait, ...(objection.steps ?? [])] }
+      : objection
   })
 }
 

@@ -7,7 +7,14 @@ import {
   type Snapshot,
   valueOf,
 } from '@restate-preflight/core'
-import { actionsFor, handlerKey, isReplayed, noteOnAlikeSteps, toAction } from '@restate-preflight/core/host'
+import {
+  actionsFor,
+  errorCodes,
+  handlerKey,
+  isReplayed,
+  noteOnAlikeSteps,
+  toAction,
+} from '@restate-preflight/core/host'
 import { shortList } from '@restate-preflight/engine/parts'
 import { moveSteps } from './move-steps.ts'
 import { leftReplay, type Replayed } from './outcome.ts'
@@ -151,7 +158,10 @@ const headline = (
 }
 
 const isUntested = ({ manifest, replayed, error }: ReplayResults): boolean =>
-  manifest !== null && !isReplayed(manifest.sdk) && replayed.length > 0 && error?.code !== 'RP4036'
+  manifest !== null &&
+  !isReplayed(manifest.sdk) &&
+  replayed.length > 0 &&
+  error?.code !== errorCodes.sdkNotTestedForReplays
 
 const notesOf = (results: ReplayResults): readonly string[] => {
   const { open, unlisted, replayed } = results

@@ -17,6 +17,7 @@ import type { Json } from '@restate-preflight/core/model'
 import {
   type Collector,
   type DeclaredFields,
+  errorCodes,
   factOf,
   fileThatCreated,
   instantOf,
@@ -114,7 +115,7 @@ export const collectOwn = async (
   const redactText = opened?.redactText ?? ((text: string) => maskText(text).slice(0, maxReasonLength))
   await opened?.[Symbol.asyncDispose]()
   const gaveUpAt = instantOf(now())
-  const missing = failure ?? record('RP5006', id, `${id} has no value`)
+  const missing = failure ?? record(errorCodes.invalidCollectorValue, id, `${id} has no value`)
   const bySubject = Object.fromEntries(
     subjects.map((subject): [string, Fact<Json>] => {
       const kept = found.get(subject) ?? { error: missing }
@@ -160,10 +161,14 @@ const contextBase = (
 
 const describeLateness = (id: string, limitMs: number, signal: AbortSignal): ErrorRecord => {
   if (!signal.aborted)
-    return record('RP5004', id, `the collector of ${id} did not finish within ${limitMs} ms`)
+    return record(
+      errorCodes.collectorTimedOut,
+      id,
+      `the collector of ${id} did not finish within ${limitMs} ms`,
+    )
   return signal.reason === 'deadline'
-    ? record('RP6001', id, 'the run timed out before it was collected')
-    : record('RP6002', id, 'the run was interrupted before it was collected')
+    ? record(errorCodes.runTimedOut, id, 'the run timed out before it was collected')
+    : record(errorCodes.interrupted, id, 'the run was interrupted before it was collected')
 }
 
 type ValueOrError = { readonly value: Json } | { readonly error: ErrorRecord }
@@ -175,7 +180,7 @@ const keepable = (
   redact: OpenedClient['redact'],
 ): ValueOrError => {
   const refused = (reason: string): ValueOrError => ({
-    error: record('RP5006', id, `the value of ${id} ${reason}`),
+    error: record(errorCodes.invalidCollectorValue, id, `the value of ${id} ${reason}`),
   })
   try {
     const text = plainJson(value)
@@ -191,9 +196,10 @@ const keepable = (
 /** Errors of the HTTP client are already complete. All others are errors of the collector. */
 const reasonOf = (id: string, error: unknown): ErrorRecord => {
   if (PreflightError.is(error)) return toErrorRecord(error)
-  if (error instanceof TimeLimitReached) return record('RP5004', id, `${id}: ${error.message}`)
+  if (error instanceof TimeLimitReached)
+    return record(errorCodes.collectorTimedOut, id, `${id}: ${error.message}`)
   return record(
-    'RP5003',
+    errorCodes.collectorFailed,
     id,
     `the collector of ${id} threw an exception: ${messageWithPlace(error, thisFile)}`,
   )

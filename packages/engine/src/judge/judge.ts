@@ -6,7 +6,7 @@ import {
   type Snapshot,
   type Target,
 } from '@restate-preflight/core'
-import { evaluateCheck, type Judgement, messageOf } from '@restate-preflight/core/host'
+import { errorCodes, evaluateCheck, type Judgement, messageOf } from '@restate-preflight/core/host'
 import { outsideFor } from './applies.ts'
 import { withholdPasses } from './stray-errors.ts'
 import { judgeWithBans } from './judge-for-bans.ts'
@@ -79,7 +79,7 @@ const evaluateWithin = (
   try {
     return withTimeLimit(limitMs, () => evaluateCheck(check, input))
   } catch (error) {
-    const code = error instanceof TimeLimitReached ? 'RP7002' : 'RP7001'
+    const code = error instanceof TimeLimitReached ? errorCodes.checkTimedOut : errorCodes.checkThrew
     const reason = messageOf(error)
     const record = errorRecord(code, {
       target: check.id,

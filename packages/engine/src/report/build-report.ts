@@ -14,6 +14,7 @@ import {
 import {
   type AbortCause,
   actionsFor,
+  errorCodes,
   factOf,
   isWithoutNodes,
   partsOf,
@@ -326,7 +327,9 @@ const errorsOf = (snapshot: Snapshot, judged: readonly JudgedCheck[]): readonly 
     ...snapshot.addresses.map((address) => factOf(snapshot, facts.addressContact, address)),
     ...snapshot.nodes.map(({ key }) => factOf(snapshot, facts.ident, key)),
     ...(isWithoutNodes(snapshot) ? [factOf(snapshot, facts.adminApi)] : []),
-  ].flatMap((fact) => (fact.status === 'unavailable' && fact.error.code !== 'RP6005' ? [fact.error] : []))
+  ].flatMap((fact) =>
+    fact.status === 'unavailable' && fact.error.code !== errorCodes.nodeSkipped ? [fact.error] : [],
+  )
   const failed = judged.flatMap(({ judgements }) =>
     judgements.flatMap(({ outcome }) => (outcome.kind === 'error' ? [outcome.error] : [])),
   )

@@ -1,4 +1,4 @@
-import { isCounted } from '@restate-preflight/core/host'
+import { errorCodes, hasCode, isCounted } from '@restate-preflight/core/host'
 import type { CheckReport, StatusReport } from '../report/report.ts'
 import { fails } from '../report/verdict.ts'
 import type { RunInput } from './run-types.ts'
@@ -39,4 +39,5 @@ export const runStatus = async (input: RunInput): Promise<StatusReport> => {
 
 /** Whether nothing has failed to be read, and the check only waits for a later read. */
 const onlyNeedsTime = ({ outcome, unknown }: CheckReport): boolean =>
-  outcome !== 'error' && unknown.every(({ error }) => ['RP6007', 'RP6009'].includes(error.code))
+  outcome !== 'error' &&
+  unknown.every(({ error }) => hasCode(error, errorCodes.stuckOrBusy, errorCodes.notKnownYet))

@@ -12,6 +12,7 @@ import {
   actionsFor,
   type CallPlace,
   type CallReader,
+  errorCodes,
   factOf,
   handlerKey,
   toAction,
@@ -119,7 +120,12 @@ export const listCallIds = async (
       summary: summarizeCalls(await reader.describe(ids), valueOf(snapshot, facts.services) ?? []),
     }
   } catch (cause) {
-    if (!PreflightError.is(cause) || cause.code === 'RP1052' || cause.code === 'RP1056') throw cause
+    if (
+      !PreflightError.is(cause) ||
+      cause.code === errorCodes.noSuchDeployment ||
+      cause.code === errorCodes.noSuchServiceOrHandler
+    )
+      throw cause
     return emptyReport(snapshot, toErrorRecord(cause), input)
   }
 }

@@ -11,6 +11,7 @@ import {
 import {
   canFollow,
   clusterStateTable,
+  errorCodes,
   factOf,
   foundationFacts,
   isWithoutNodes,
@@ -125,7 +126,7 @@ const judgeService = (name: string, observation: Observation): ConditionOutcome 
   if (services.status === 'unavailable') {
     const { code, message } = services.error
     const because = `the services could not be read: ${message}${snapshot.adminUrl === undefined ? '; pass --admin-url' : ''}`
-    return { met: false, because, hopeless: code === 'RP4020' ? because : null }
+    return { met: false, because, hopeless: code === errorCodes.adminApiDeniedAccess ? because : null }
   }
   const names = services.value.map((service) => service.name)
   if (!names.includes(name)) {
@@ -155,7 +156,7 @@ const judgeWithoutNodes = (word: string, { snapshot, lifecycle }: Observation): 
   const counts = factOf(snapshot, facts.invocations)
   const error = counts.status === 'unavailable' ? counts.error : undefined
   const because = error?.message ?? noEvidence
-  return { met: false, because, hopeless: error?.code === 'RP4020' ? because : null }
+  return { met: false, because, hopeless: error?.code === errorCodes.adminApiDeniedAccess ? because : null }
 }
 
 const judgeProvisioned = ({ snapshot }: Observation): ConditionOutcome => {

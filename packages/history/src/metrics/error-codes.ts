@@ -1,5 +1,5 @@
 import { facts } from '@restate-preflight/core'
-import type { Recording } from '@restate-preflight/core/host'
+import { errorGroups, type Recording } from '@restate-preflight/core/host'
 
 /** The facts that a node itself is asked for. */
 const asked = [facts.ident, facts.linearizableRead, facts.metadataServer, facts.clusterState, facts.metrics]
@@ -9,7 +9,7 @@ export const errorCodesIn = (recording: Recording): ReadonlyMap<string, number> 
   const failures = [recording, ...(recording.rereads ?? [])]
     .flatMap((snapshot) => asked.flatMap(({ id }) => Object.entries(snapshot.facts[id] ?? {})))
     .flatMap(([node, fact]) =>
-      fact.status === 'unavailable' && fact.error.code < 'RP6000' ? `${node} ${fact.error.code}` : [],
+      fact.status === 'unavailable' && fact.error.code < errorGroups.run ? `${node} ${fact.error.code}` : [],
     )
   return new Map([...Map.groupBy(failures, String)].map(([subject, { length }]) => [subject, length]))
 }

@@ -2,7 +2,7 @@ import { closeSync, existsSync, mkdirSync, openSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { PreflightError } from '@restate-preflight/core'
-import { messageOf } from '@restate-preflight/core/host'
+import { errorCodes, messageOf } from '@restate-preflight/core/host'
 import { Kysely, sql } from 'kysely'
 import type { Backend, Queries } from '../store/database.ts'
 import { checkedVersion, noHistoryAt, type OpenOptions } from '../store/schema-version.ts'
@@ -35,13 +35,17 @@ export const sqliteBackend = (file: string, options: SqliteOptions): Backend => 
   errorOf: (cause) => {
     const message = `${file}: ${messageOf(cause)}`
     const code = resultCodeOf(cause)
-    return new PreflightError(code === 'damaged' ? 'RP1222' : 'RP1221', message, {
-      target: file,
-      cause,
-      ...(code === 'busy' && {
-        fix: { text: 'Another process is writing to this file. Try again when it has finished.' },
-      }),
-    })
+    return new PreflightError(
+      code === 'damaged' ? errorCodes.damagedHistory : errorCodes.historyNotAccessible,
+      message,
+      {
+        target: file,
+        cause,
+        ...(code === 'busy' && {
+          fix: { text: 'Another process is writing to this file. Try again when it has finished.' },
+        }),
+      },
+    )
   },
 })
 

@@ -1,5 +1,6 @@
 import { errorRecord, type ErrorRecord, type Fact, facts } from '@restate-preflight/core'
 import {
+  errorCodes,
   type Gateway,
   kubernetesAddress,
   type Passage,
@@ -73,7 +74,7 @@ export const openGateway = (
     const fresh = await list(signal)
     const pod = podAt(fresh.pods, url)
     const isLost = fresh.error === null && pod !== undefined && stateOf(pod).status === 'NodeLost'
-    const isVague = failure === undefined || failure.code === 'RP2505'
+    const isVague = failure === undefined || failure.code === errorCodes.portForwardFailed
     return problemAt(fresh, url) ?? (isLost && isVague ? nodeLost(pod) : failure)
   }
 

@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { errorRecord, type ErrorRecord, PreflightError } from '@restate-preflight/core'
+import { errorCodes } from '@restate-preflight/core/host'
 import { type KubernetesApi, reasonOf } from '../api.ts'
 import { openTunnel, type PodPort, type Tunnel } from './tunnel.ts'
 import { factError } from './fact-error.ts'
@@ -96,7 +97,7 @@ export const openPortForward = async (
 const tooSlow = `it took more than ${slowMs / 1_000} s to open`
 
 const failureOf = ({ pod, port }: PodPort, cause: unknown): ErrorRecord => {
-  if (PreflightError.is(cause) && cause.code !== 'RP2504') return factError(cause)
+  if (PreflightError.is(cause) && cause.code !== errorCodes.kubernetesRequestFailed) return factError(cause)
   const reason = reasonOf(cause)
   // The container runtime reports this as a text on an open tunnel, after it has tried the port inside the pod.
   return typeof cause === 'string' && /connection refused/i.test(reason)

@@ -3,7 +3,7 @@ import type { RequestListener, Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { getRequestListener } from '@hono/node-server'
 import { PreflightError } from '@restate-preflight/core'
-import { measureJson, toErrorRecord } from '@restate-preflight/core/host'
+import { errorCodes, measureJson, toErrorRecord } from '@restate-preflight/core/host'
 import { Hono } from 'hono'
 import { bodyLimit } from 'hono/body-limit'
 import { HTTPException } from 'hono/http-exception'
@@ -42,7 +42,7 @@ export const webhookListener = (
   app.onError((error, context) => {
     if (error instanceof HTTPException) return error.getResponse()
     const { code, message } = toErrorRecord(error)
-    return context.text(`${message} (${code})\n`, code === 'RP1274' ? 400 : 500)
+    return context.text(`${message} (${code})\n`, code === errorCodes.invalidAdmissionRequest ? 400 : 500)
   })
   return listenerOf(app)
 }

@@ -1,7 +1,7 @@
 import { createServer } from 'node:http'
 import { createServer as createSecureServer } from 'node:https'
 import { counted, type ErrorRecord } from '@restate-preflight/core'
-import { toErrorRecord } from '@restate-preflight/core/host'
+import { errorCodes, toErrorRecord } from '@restate-preflight/core/host'
 import { abortCause } from '@restate-preflight/engine'
 import { maxTimeoutMs } from './admission.ts'
 import { admitter, type Observers } from './admit.ts'
@@ -50,7 +50,7 @@ export const runGuard = async (guard: GuardProcess): Promise<void> => {
   }
   const scrape = async (): Promise<string> => {
     await countPods().catch((error: unknown) => observers.onError(toErrorRecord(error)))
-    metrics.errors.inc({ code: 'RP7010' }, guard.takePluginErrors?.() ?? 0)
+    metrics.errors.inc({ code: errorCodes.unhandledError }, guard.takePluginErrors?.() ?? 0)
     return metrics.registry.metrics()
   }
   const pods = counted(await countPods(), 'pod')

@@ -1,5 +1,6 @@
 import { counted } from '@restate-preflight/core'
 import { openThePorts } from '@restate-preflight/core/helpers'
+import { errorCodes } from '@restate-preflight/core/host'
 import type { Membership } from '@restate-preflight/maintenance'
 
 const maxNamed = 3
@@ -15,7 +16,9 @@ export const silentNodesIn = ({ silent, state }: Membership): readonly string[] 
           `No answer from ${name === null ? '' : `${name} at `}${address}: ${causeAt(address, cause)}.`,
       ),
     ...(left > 0 ? [`No answer from ${counted(left, 'more node')}.`] : []),
-    ...(state === 'no-contact' && silent.some(({ code }) => code === 'RP2103') ? [openThePorts] : []),
+    ...(state === 'no-contact' && silent.some(({ code }) => code === errorCodes.connectionTimedOut)
+      ? [openThePorts]
+      : []),
   ]
 }
 

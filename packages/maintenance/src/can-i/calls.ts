@@ -1,5 +1,5 @@
 import { facts, type Lifecycle, nodeKey, type Outage } from '@restate-preflight/core'
-import { factOf, isProbed } from '@restate-preflight/core/host'
+import { errorCodes, factOf, isProbed } from '@restate-preflight/core/host'
 import type { Blocker } from '@restate-preflight/engine/parts'
 import { type Judged, noDetails } from '../question/question.ts'
 import type { Modelled } from '../question/situation.ts'
@@ -44,7 +44,7 @@ export const callsNotTried = (situation: Modelled): string | null => {
   const error =
     probes.status === 'unavailable' ? probes.error : staying.find((own) => own.error !== null)?.error
   // Snapshots of older versions have no probes.
-  return error == null || error.code === 'RP6003'
+  return error == null || error.code === errorCodes.notInSnapshot
     ? 'Calls were not tried.'
     : `Calls were not tried: ${error.message}.`
 }

@@ -1,5 +1,5 @@
 import { type ErrorRecord, facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { factOf, storedCalls } from '@restate-preflight/core/host'
+import { errorCodes, factOf, storedCalls } from '@restate-preflight/core/host'
 import { releasesAhead } from './path.ts'
 
 /** The newest service protocol whose open calls this upgrade ends; null if it ends none. */
@@ -27,4 +27,4 @@ export const findUnreadCalls = (
 
 /** Why the calls were not counted, as a clause. Saved snapshots never have them. */
 export const whyUncounted = ({ code, message }: ErrorRecord): string =>
-  code === 'RP6003' ? 'the snapshot does not contain them' : message
+  code === errorCodes.notInSnapshot ? 'the snapshot does not contain them' : message

@@ -6,7 +6,7 @@ import {
   nodeName,
   type Subsystem,
 } from '@restate-preflight/core'
-import { isSkipped, storeIsEmpty, type Tolerance } from '@restate-preflight/core/host'
+import { errorCodes, isSkipped, storeIsEmpty, type Tolerance } from '@restate-preflight/core/host'
 import {
   type ClusterReport,
   isServiceOutage,
@@ -80,7 +80,8 @@ const metadataLine = (cluster: ClusterReport, outages: readonly OutageReport[]):
   }
   const { members, missing, leader, term, quorum } = metadata
   // It is unknown which leader these nodes follow, because this machine cannot reach them.
-  const isAway = (id: string) => nodes.some((node) => node.id === id && node.error?.code === 'RP6006')
+  const isAway = (id: string) =>
+    nodes.some((node) => node.id === id && node.error?.code === errorCodes.outOfReach)
   const skipped = members.filter((id) =>
     nodes.some(({ id: own, error }) => own === id && error !== null && isSkipped(error)),
   )

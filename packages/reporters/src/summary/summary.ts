@@ -8,6 +8,8 @@ import type { ErrorRecord, Finding } from '@restate-preflight/core'
 import {
   capitalized,
   describeNewerRelease,
+  errorCodes,
+  errorGroups,
   explainMask,
   isHiddenByWaiver,
   standingOf,
@@ -112,12 +114,13 @@ export const markOf = (report: Report): Summary['mark'] => {
 export const distinctErrors = (errors: readonly ErrorRecord[]): readonly ErrorRecord[] => {
   const byKind = Map.groupBy(errors, ({ code, message }) => (isOfPlugin(code) ? message : code))
   // If there are other errors, they explain why no node could be asked.
-  if (byKind.size > 1) byKind.delete('RP6004')
+  if (byKind.size > 1) byKind.delete(errorCodes.noNodeAvailable)
   return [...byKind.values()].flatMap((same) => same.slice(0, 1))
 }
 
 /** Collectors have the codes from RP5003 on, and checks those from RP7001 on. */
-const isOfPlugin = (code: string): boolean => (code >= 'RP5003' && code < 'RP6') || code >= 'RP7001'
+const isOfPlugin = (code: string): boolean =>
+  (code >= errorCodes.collectorFailed && code < errorGroups.run) || code >= errorCodes.checkThrew
 
 const findCaveats = (report: Report, hasPluginLines: boolean): readonly string[] => {
   const scope = report.scope && withoutKnownGaps(report.scope, report, hasPluginLines)

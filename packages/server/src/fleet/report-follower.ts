@@ -1,5 +1,6 @@
 import { setTimeout } from 'node:timers/promises'
 import { PreflightError } from '@restate-preflight/core'
+import { errorCodes } from '@restate-preflight/core/host'
 import { checkKey } from '../task.ts'
 import type { SchedulerHost } from './scheduler-host.ts'
 
@@ -29,7 +30,7 @@ export const reportFollower = (
       if (signal.aborted) return
       const report = await history.report(run).catch((error: unknown) => {
         // The next run replaces a damaged report.
-        if (PreflightError.is(error) && error.code === 'RP1240') return null
+        if (PreflightError.is(error) && error.code === errorCodes.damagedValueInHistory) return null
         throw error
       })
       // Earlier releases date a run by their own clock, but it was recorded after the last read.

@@ -9,6 +9,7 @@ import {
   type Snapshot,
   valueOf,
 } from '@restate-preflight/core'
+import { errorCodes } from '@restate-preflight/core/host'
 import type {
   ClusterStateView,
   EpochMetadata,
@@ -77,7 +78,10 @@ const layersOf = ({ layers }: ErrorRecord, { names }: NamedSnapshot): readonly s
   )
 
 /** Without a leader, a node tries running and stopped peers in turn. */
-const triedInTurn = { codes: ['RP4003', 'RP4011'], texts: ['not leader', 'tcp connect error'] } as const
+const triedInTurn = {
+  codes: [errorCodes.noMetadataLeader, errorCodes.peerUnreachable],
+  texts: ['not leader', 'tcp connect error'],
+} as const
 
 const codeOf = ({ code }: ErrorRecord): string =>
   triedInTurn.codes.some((other) => other === code) ? triedInTurn.codes.join(' or ') : code

@@ -1,7 +1,7 @@
 import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
 import { PreflightError } from '@restate-preflight/core'
-import { hourMs, shellWord } from '@restate-preflight/core/host'
+import { errorCodes, hourMs, shellWord } from '@restate-preflight/core/host'
 import { formatNames } from '@restate-preflight/reporters/formats'
 import { prepareForGate } from '../../plugins/prepare.ts'
 import { splitAtDashes } from '../../flags/dashes.ts'
@@ -131,7 +131,7 @@ export default class Gate extends PreflightCommand {
 const withDashesHint = (error: unknown, words: readonly unknown[]): unknown => {
   if (!PreflightError.is(error) || error.target === null || !words.includes(error.target)) return error
   // A misspelled profile is not a command.
-  if (error.code === 'RP1003') return error
+  if (error.code === errorCodes.noSuchProfile) return error
   const example = writeExample(words.slice(0, words.indexOf(error.target)))
   const hint = `To run a command, put it after --, for example: ${example}`
   return new PreflightError(error.code, `${error.message}\n${hint}`, { target: error.target })

@@ -7,7 +7,12 @@ import {
 } from '@restate-preflight/cluster'
 import { errorRecord, type ErrorRecord, PreflightError } from '@restate-preflight/core'
 import { codecs, type DecodeFailure, type Json } from '@restate-preflight/core/model'
-import { mayHoldSecrets, type MetadataAt, type MetadataSummary } from '@restate-preflight/core/host'
+import {
+  errorCodes,
+  mayHoldSecrets,
+  type MetadataAt,
+  type MetadataSummary,
+} from '@restate-preflight/core/host'
 import { exitCodes, type MetadataGetReport, reportSchemaVersion } from '@restate-preflight/engine'
 import { advised, nodeNamed } from './access.ts'
 import { dumpLines } from './dump.ts'
@@ -139,5 +144,7 @@ export const undecodableKey = (key: string, { offset, path, reason }: DecodeFail
 /** 0 the key exists and can be decoded, 1 it does not exist or cannot be decoded, 3 it could not be read. */
 export const getExitCode = ({ error }: MetadataGetReport): number => {
   if (error === null) return exitCodes.passed
-  return error.code === 'RP4015' || error.code === 'RP5001' ? exitCodes.failed : exitCodes.inconclusive
+  return error.code === errorCodes.noSuchMetadataKey || error.code === errorCodes.metadataUndecodable
+    ? exitCodes.failed
+    : exitCodes.inconclusive
 }

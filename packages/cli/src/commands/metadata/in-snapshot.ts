@@ -1,6 +1,6 @@
 import { codecName } from '@restate-preflight/cluster'
 import { errorRecord, type ErrorRecord, facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { factOf, keysOf, lifecycleOf } from '@restate-preflight/core/host'
+import { errorCodes, factOf, keysOf, lifecycleOf } from '@restate-preflight/core/host'
 import { codecs, type Json } from '@restate-preflight/core/model'
 import {
   contentsOfSnapshot,
@@ -60,7 +60,7 @@ export const getReportOf = (snapshot: Snapshot, key: string): MetadataGetReport 
   const row = rowOf(key, snapshot, contents)
   const report = { schemaVersion: reportSchemaVersion, ...row, redacted: false, value: null, dump: [] }
   const { summary, error } = row
-  if (error?.code === 'RP6003') return { ...report, error: notSaved(key) }
+  if (error?.code === errorCodes.notInSnapshot) return { ...report, error: notSaved(key) }
   if (summary === null) return { ...report, error: error ?? absentKey(key) }
   if (summary.failure !== null) return { ...report, error: undecodableKey(key, summary.failure) }
   if (summary.codec === codecs.zstdBilrost) return report

@@ -10,7 +10,7 @@ import {
   type Snapshot,
 } from '@restate-preflight/core'
 import { cachedKeys } from '@restate-preflight/core/helpers'
-import { secondOf } from '@restate-preflight/core/host'
+import { errorCodes, secondOf } from '@restate-preflight/core/host'
 import { epochKey } from '@restate-preflight/core/model'
 import { type ComparedRun, contentsOfSnapshot, readRegistry } from '@restate-preflight/engine'
 import { readRecording } from '../../connect/source.ts'
@@ -61,7 +61,9 @@ const unreadIn = ({ facts: found }: Snapshot): ReadonlyMap<string, ErrorRecord> 
   return new Map(
     keys.flatMap(([key, fact]) =>
       // RP4004: the key does not exist yet.
-      fact?.status === 'unavailable' && fact.error.code !== 'RP4004' ? [[key, fact.error]] : [],
+      fact?.status === 'unavailable' && fact.error.code !== errorCodes.serviceNotReady
+        ? [[key, fact.error]]
+        : [],
     ),
   )
 }

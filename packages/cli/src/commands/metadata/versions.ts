@@ -1,7 +1,7 @@
 import type { ReaderNode, MetadataReader } from '@restate-preflight/cluster'
 import { nodeKey, type ErrorRecord } from '@restate-preflight/core'
 import { isCachedKey } from '@restate-preflight/core/helpers'
-import type { VersionCell } from '@restate-preflight/core/host'
+import { errorCodes, type VersionCell } from '@restate-preflight/core/host'
 import {
   cachedVersionOf,
   compareVersions,
@@ -72,7 +72,7 @@ const memberRow = ({ key, metadataServer }: ReaderNode): readonly RaftMemberRow[
   }
   if ('code' in metadataServer) {
     // Nodes without the role do not have this service.
-    return metadataServer.code === 'RP3002' ? [] : [{ ...unknown, error: metadataServer }]
+    return metadataServer.code === errorCodes.notImplemented ? [] : [{ ...unknown, error: metadataServer }]
   }
   const { status, leader, raft, snapshot } = metadataServer
   return [

@@ -1,6 +1,7 @@
 import { parseDeploymentAddress, readBothManifests } from '@restate-preflight/cluster/deployments'
 import type { Settings } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
+import { errorCodes } from '@restate-preflight/core/host'
 import { verify, type VerifyInput, type VerifyReport } from '@restate-preflight/deployments'
 import { systemClock } from '@restate-preflight/engine'
 import { printable } from '@restate-preflight/reporters/formats'
@@ -29,7 +30,7 @@ export const verifyDeployment = async (
     (word) =>
       verify({ ...common, deployment: word, forMs: 0, minCalls: 1 }).then(
         () => true,
-        (error: unknown) => !(error instanceof PreflightError && error.code === 'RP1052'),
+        (error: unknown) => !(error instanceof PreflightError && error.code === errorCodes.noSuchDeployment),
       ),
     input.waitMs !== undefined,
   )

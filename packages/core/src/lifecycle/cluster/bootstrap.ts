@@ -6,6 +6,7 @@ import type { NodeStates } from '../../model/state.ts'
 import { factOf } from '../../snapshot/snapshot.ts'
 import { counted } from '../../words/words.ts'
 import { secondsSince, type ClusterView } from '../cluster-view.ts'
+import { errorCodes } from '../../error/catalogue.ts'
 
 /** Bootstraps take 6 to 16 s. If something is still missing after this time, the bootstrap is not the reason. */
 const bootstrapSeconds = 60
@@ -134,4 +135,5 @@ export const silentAdmins = (view: ClusterView, nodes: NodeStates): readonly Sil
       })
 
 /** Nodes without the admin role do not have this fact. */
-const wasAsked = (code: string): boolean => code !== 'RP6003' && code !== 'RP6005'
+const wasAsked = (code: string): boolean =>
+  code !== errorCodes.notInSnapshot && code !== errorCodes.nodeSkipped

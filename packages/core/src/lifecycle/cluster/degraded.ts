@@ -9,6 +9,7 @@ import type { ClusterStateDefinition } from '../definition.ts'
 import { nodeStateTable, wasNotAsked } from '../node-states.ts'
 import type { NodeState } from '../../model/state.ts'
 import { missingParts, silentAdmins, unknownLeaders, type SilentAdmin } from './bootstrap.ts'
+import { errorCodes } from '../../error/catalogue.ts'
 
 export const degraded: ClusterStateDefinition = {
   state: 'degraded',
@@ -114,7 +115,7 @@ const lostLogStep: ActionDraft = {
 /** Whether a node of another cluster now uses its address. */
 const leadsElsewhere = (view: ClusterView, key: string): boolean => {
   const fact = factOfNode(view, key)
-  return fact?.status === 'unavailable' && fact.error.code === 'RP4009'
+  return fact?.status === 'unavailable' && fact.error.code === errorCodes.differentCluster
 }
 
 const otherClusterStep =

@@ -11,6 +11,7 @@ import type { ClusterStateDefinition } from '../definition.ts'
 import { movedNodes, type MovedNode } from '../moved-nodes.ts'
 import { wasNotAsked } from '../node-states.ts'
 import { isSilent } from '../../cluster/states-in.ts'
+import { errorGroups } from '../../error/catalogue.ts'
 
 export const metadataUnavailable: ClusterStateDefinition = {
   state: 'metadata-unavailable',
@@ -134,7 +135,7 @@ const lacksMajority = ({ metadataServers }: ClusterView): boolean => {
 
 /** Errors of the run itself, such as a timeout or a broken port-forward, do not count: they say nothing about the metadata store. */
 const failed = ({ error }: UnavailableFact): boolean =>
-  !error.code.startsWith('RP6') && !isGatewayFailure(error)
+  !error.code.startsWith(errorGroups.run) && !isGatewayFailure(error)
 
 interface RaftMember {
   readonly key: string

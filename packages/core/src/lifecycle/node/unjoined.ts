@@ -1,6 +1,7 @@
 import { hasExternalMetadataStore } from '../../metadata/metadata-store.ts'
 import type { NodeEntry } from '../../snapshot/snapshot.ts'
 import { identOf, secondsSince, type ClusterView } from '../cluster-view.ts'
+import { errorCodes } from '../../error/catalogue.ts'
 
 /** A node usually joins within a second. If it takes longer than this, something prevents it. */
 const joinGraceSeconds = 10
@@ -33,7 +34,7 @@ export const unjoinedOf = (view: ClusterView, node: NodeEntry): Unjoined | null 
           : null,
     waits:
       ident.metadataServerStatus === 'awaiting-provisioning' ||
-      (read?.status === 'unavailable' && read.error.code === 'RP4001') ||
+      (read?.status === 'unavailable' && read.error.code === errorCodes.storeNotProvisioned) ||
       // An external store needs no provisioning, so it can be read, but is empty.
       (read?.status === 'collected' &&
         read.value.version === null &&

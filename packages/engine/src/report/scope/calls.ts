@@ -1,6 +1,6 @@
 import { agree, counted, facts, list, nodeNames, type Snapshot, valueOf } from '@restate-preflight/core'
 import { firstOf, wasExamined } from '@restate-preflight/core/helpers'
-import { factOf, hasResults, listNodes } from '@restate-preflight/core/host'
+import { errorCodes, factOf, hasResults, listNodes } from '@restate-preflight/core/host'
 import type { CallProbes, IngressProbes } from '@restate-preflight/core/model'
 import { type ExaminedPart, unexaminedPart, type Observations } from './examination.ts'
 import { lostRequestsText } from './lost-requests.ts'
@@ -14,7 +14,9 @@ export const examineCalls = ({ snapshot, lifecycle: { outages } }: Observations)
     if (missing !== undefined) return unexaminedPart(missing.problem)
     if (fact.status === 'collected')
       return unexaminedPart(reasonsOf(fact.value.ingresses) || 'nothing could be tried')
-    return unexaminedPart(fact.error.code === 'RP6003' ? 'no ingress was tried' : fact.error.message)
+    return unexaminedPart(
+      fact.error.code === errorCodes.notInSnapshot ? 'no ingress was tried' : fact.error.message,
+    )
   }
   const total = valueOf(snapshot, facts.partitionTable)?.partitions.length
   const lost = lostRequestsText(fact.value, snapshot)

@@ -1,5 +1,5 @@
 import { facts, list, type Snapshot, valueOf, valuesOf } from '@restate-preflight/core'
-import { isWithoutNodes, noFabricAddress, whyTooOld } from '@restate-preflight/core/host'
+import { errorCodes, isWithoutNodes, noFabricAddress, whyTooOld } from '@restate-preflight/core/host'
 import { examineCalls } from './calls.ts'
 import { type ExaminedPart, unexaminedPart, type Observations, type Scope } from './examination.ts'
 import { examineServices } from './services.ts'
@@ -35,7 +35,9 @@ const examineNodes = ({ snapshot, lifecycle }: Observations): ExaminedPart => {
 
 const unreadResources = (snapshot: Snapshot): readonly string[] => {
   const unread = valueOf(snapshot, facts.pods)?.operator?.unread ?? []
-  const kinds = unread.filter(({ error }) => error.code === 'RP2503').map(({ kind }) => `${kind}s`)
+  const kinds = unread
+    .filter(({ error }) => error.code === errorCodes.missingKubernetesPermission)
+    .map(({ kind }) => `${kind}s`)
   return kinds.length === 0
     ? []
     : [`Not checked: ${list(kinds)}, because the permission to read them is missing.`]

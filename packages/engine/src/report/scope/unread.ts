@@ -1,5 +1,5 @@
 import { type Fact, facts, list, type Snapshot } from '@restate-preflight/core'
-import { capitalized, factOf } from '@restate-preflight/core/host'
+import { capitalized, errorCodes, hasCode, factOf } from '@restate-preflight/core/host'
 
 /** What answering nodes were asked for in vain, as a sentence; null if there is nothing. Each of these facts can hide a failure. */
 export const unreadText = (snapshot: Snapshot): string | null => {
@@ -24,4 +24,11 @@ const evidence = [
 
 /** Whether a fact was asked for in vain, and not left out by the run, by a capture, or by an older server. */
 export const hasFailed = (fact: Fact<unknown>): boolean =>
-  fact.status === 'unavailable' && !['RP6003', 'RP6005', 'RP1210', 'RP3002'].includes(fact.error.code)
+  fact.status === 'unavailable' &&
+  !hasCode(
+    fact.error,
+    errorCodes.notInSnapshot,
+    errorCodes.nodeSkipped,
+    errorCodes.notCaptured,
+    errorCodes.notImplemented,
+  )

@@ -4,6 +4,7 @@
  */
 
 import { errorRecord, type ErrorRecord, type Fact, type Snapshot } from '@restate-preflight/core'
+import { errorCodes } from '@restate-preflight/core/host'
 
 /** A snapshot to compare with. */
 export interface OtherSnapshot {
@@ -27,4 +28,4 @@ export const inDoubt = (
 /** Whether a later snapshot can remove this error. */
 export const isInDoubt = (error: Pick<ErrorRecord, 'code'>): boolean => error.code === code
 
-const code = 'RP6007'
+const code = errorCodes.stuckOrBusy

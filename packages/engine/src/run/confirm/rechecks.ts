@@ -1,5 +1,12 @@
 import { type Check, facts, type FindingDraft, type Snapshot, type Target } from '@restate-preflight/core'
-import { factOf, lifecycleOf, neededFacts, type Outcome, type Recording } from '@restate-preflight/core/host'
+import {
+  errorCodes,
+  factOf,
+  lifecycleOf,
+  neededFacts,
+  type Outcome,
+  type Recording,
+} from '@restate-preflight/core/host'
 import { withoutExplained } from '../../judge/explained.ts'
 import { draftsIn, type FoundDraft, judgeSnapshot, type JudgedPlan } from '../../judge/judge.ts'
 import { type JudgedCheck, severityOf } from '../../judge/judged-check.ts'
@@ -134,7 +141,7 @@ export const confirmedChecks = ({ judged, findings }: Confirming): readonly Judg
 
 /** Whether an outcome is unknown only because a node has just started. */
 export const isNotKnownYet = ({ outcome }: { readonly outcome: Outcome }): boolean =>
-  outcome.kind === 'unknown' && outcome.error.code === 'RP6009'
+  outcome.kind === 'unknown' && outcome.error.code === errorCodes.notKnownYet
 
 const track = (found: FoundDraft, ageMs: number): TrackedFinding => {
   const { settleMs } = found.planned.check

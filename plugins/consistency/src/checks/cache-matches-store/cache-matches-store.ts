@@ -6,7 +6,13 @@ import {
   restatectl,
   type Target,
 } from '@restate-preflight/core'
-import { cachedKeys, cachedVersion, periodText, restateDurationMs } from '@restate-preflight/core/helpers'
+import {
+  cachedKeys,
+  cachedVersion,
+  errorCodes,
+  periodText,
+  restateDurationMs,
+} from '@restate-preflight/core/helpers'
 import type { DecodeFailure, NodeSettings } from '@restate-preflight/core/model'
 import { ifAllAreDown, isUndecodable } from '../../causes.ts'
 import { isRegistered, notRegistered } from '../../registered.ts'
@@ -146,7 +152,7 @@ const shortestIntervalMs = (settings: Iterable<NodeSettings>): number | null => 
 
 /** Whether a fact is missing because an older version of restate-preflight took the snapshot. */
 const isOfOlderVersion = (fact: Fact<unknown>): boolean =>
-  fact.status === 'unavailable' && fact.error.code === 'RP6003'
+  fact.status === 'unavailable' && fact.error.code === errorCodes.notInSnapshot
 
 const verdictOn = (failure: DecodeFailure | null): string =>
   failure === null

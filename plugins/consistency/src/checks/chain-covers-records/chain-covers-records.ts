@@ -8,7 +8,7 @@ import {
   type Target,
   writeQuorum,
 } from '@restate-preflight/core'
-import { versionsWith } from '@restate-preflight/core/helpers'
+import { wasNotRequested, versionsWith } from '@restate-preflight/core/helpers'
 import type { LogletCopy, NodesConfiguration, Segment } from '@restate-preflight/core/model'
 import { storeIsBehind, wasEdited } from '../../causes.ts'
 import { correctByHand, keepRunning } from '../../repairs.ts'
@@ -72,7 +72,7 @@ export const chainCoversRecords = defineCheck({
   unchanged: ['log', 'segment'],
   run({ facts, look, read, available, report, notApplicable }) {
     const given = look('tails')
-    if (given.status === 'unavailable' && ['RP6003', 'RP1210'].includes(given.error.code))
+    if (given.status === 'unavailable' && wasNotRequested(given.error))
       return notApplicable('the snapshot does not contain the tails of the logs')
     const { logs, tails } = facts
     if (read('stored', key)?.bodyVersion !== logs.version)

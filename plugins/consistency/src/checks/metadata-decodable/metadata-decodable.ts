@@ -1,4 +1,5 @@
 import { defineCheck, errorRecord, facts, preflight, restatectl } from '@restate-preflight/core'
+import { errorCodes } from '@restate-preflight/core/helpers'
 import { codecs } from '@restate-preflight/core/model'
 import { newerVersionIn } from '../../newer-servers.ts'
 import { correctByHand, keepRunning } from '../../repairs.ts'
@@ -11,7 +12,7 @@ export const metadataDecodable = defineCheck({
   per: 'metadata-key',
   facts: { stored: facts.stored, register: facts.nodesConfiguration },
   settleMs: 0,
-  explains: ['RP5001'],
+  explains: [errorCodes.metadataUndecodable],
   messages: {
     undecodable: {
       keepNodesRunning: true,

@@ -8,7 +8,7 @@ import {
   whyNotAsked,
   isSilence,
 } from '@restate-preflight/core'
-import { errorName } from '@restate-preflight/core/helpers'
+import { errorCodes, errorName } from '@restate-preflight/core/helpers'
 import { formatNodeId, plainAddress, type ClusterStateView } from '@restate-preflight/core/model'
 import { registrationOf } from '../../registration.ts'
 import { answeredValue } from '../../silence.ts'
@@ -77,7 +77,8 @@ export const advertisedAddressReachable = defineCheck({
       return report('other-node', { node, address, answering: formatNodeId(nodeId) })
     }
     // Whether the DNS of this machine does not know a name or fails on it, the other nodes decide.
-    if (!isSilence(advertised.error) && advertised.error.code !== 'RP2002') return unknown(advertised.error)
+    if (!isSilence(advertised.error) && advertised.error.code !== errorCodes.dnsDidNotAnswer)
+      return unknown(advertised.error)
     // If the node is down, the problem is not its address.
     const ident = answeredValue(look('ident'), node, context)
     if (ident.nodeId === null) return notApplicable(`${nameOf(node)} has not joined: see health/node-alive`)

@@ -1,5 +1,5 @@
 import { defineCheck, facts, type Cause, type Lifecycle, type Target } from '@restate-preflight/core'
-import { brokenPaths, wasExamined, wrongClocks } from '@restate-preflight/core/helpers'
+import { brokenPaths, errorCodes, wasExamined, wrongClocks } from '@restate-preflight/core/helpers'
 import type { IngressProbes, NodeClock } from '@restate-preflight/core/model'
 import { clockIsWrong, nodeIsDown } from '../../causes.ts'
 
@@ -99,7 +99,8 @@ export const callsAnswered = defineCheck({
     const configured = ingresses.find((ingress) => ingress.node === null && !wasExamined(ingress))?.error
     const isFailing = ingresses.some(isRefusing) || brokenPaths(probes.value).length > 0
     // A proxy that asks for a token has answered.
-    if (configured != null && configured.code !== 'RP2403' && !isFailing) return unknown(configured)
+    if (configured != null && configured.code !== errorCodes.ingressDeniedAccess && !isFailing)
+      return unknown(configured)
     if (!ingresses.some(wasExamined))
       return notApplicable(
         `the ingress was not checked: ${ingresses[0]?.error?.message ?? 'nothing could be tried'}`,
@@ -152,7 +153,8 @@ const isRefusing = (ingress: IngressProbes): ingress is IngressProbes & { readon
   ingress.refusedWith !== undefined
 
 /** The run timed out or was interrupted. */
-const isCutShort = (code: string): boolean => code === 'RP6001' || code === 'RP6002'
+const isCutShort = (code: string): boolean =>
+  code === errorCodes.runTimedOut || code === errorCodes.interrupted
 
 const downAmong = (nodes: readonly string[], lifecycle: Lifecycle): readonly Cause[] =>
   nodes

@@ -1,5 +1,5 @@
 import { defineCheck, facts, isSilence, type CertificateValidity } from '@restate-preflight/core'
-import { dayMs, periodText } from '@restate-preflight/core/helpers'
+import { dayMs, errorCodes, periodText } from '@restate-preflight/core/helpers'
 
 const hidden =
   'No other node and no client can open a connection to {node}. Open connections still work, so the problem can remain hidden until a node restarts.'
@@ -13,7 +13,7 @@ export const certificatesValid = defineCheck({
   facts: { advertised: facts.advertised },
   absence: { judged: ['advertised'] },
   settleMs: 0,
-  explains: ['RP2203', 'RP2204'],
+  explains: [errorCodes.certificateForAnotherHost, errorCodes.certificateOutOfDate],
   options: {
     soonDays: {
       type: 'integer',
@@ -71,8 +71,10 @@ export const certificatesValid = defineCheck({
     const advertised = look('advertised')
     if (advertised.status === 'unavailable') {
       const { error } = advertised
-      if (error.code === 'RP2204') return report('not-valid', { node, error: error.message })
-      if (error.code === 'RP2203') return report('other-host', { node, error: error.message })
+      if (error.code === errorCodes.certificateOutOfDate)
+        return report('not-valid', { node, error: error.message })
+      if (error.code === errorCodes.certificateForAnotherHost)
+        return report('other-host', { node, error: error.message })
       return isSilence(error)
         ? notApplicable(`${nameOf(node)} does not answer: see health/node-alive`)
         : unknown(error)

@@ -1,5 +1,5 @@
 import { defineCheck, facts, type ErrorRecord } from '@restate-preflight/core'
-import { formatDuration, offsetText, wrongClocks } from '@restate-preflight/core/helpers'
+import { errorCodes, formatDuration, offsetText, wrongClocks } from '@restate-preflight/core/helpers'
 
 export const clocksAgree = defineCheck({
   id: 'health/clocks-agree',
@@ -40,4 +40,5 @@ export const clocksAgree = defineCheck({
 })
 
 /** The run timed out or was interrupted. */
-const isCutShort = ({ code }: ErrorRecord): boolean => code === 'RP6001' || code === 'RP6002'
+const isCutShort = ({ code }: ErrorRecord): boolean =>
+  code === errorCodes.runTimedOut || code === errorCodes.interrupted

@@ -1,5 +1,5 @@
 import { compareText, defineCheck, facts, restatectl, type Target } from '@restate-preflight/core'
-import { versionsWith } from '@restate-preflight/core/helpers'
+import { errorCodes, versionsWith } from '@restate-preflight/core/helpers'
 
 const checkNetwork = 'Check the network from {sequencer} to the fabric port of {server}.'
 const checkAddress = {
@@ -62,4 +62,5 @@ export const logServersReached = defineCheck({
 })
 
 /** The snapshot is from an older version, or a capture has left the fact out. */
-const isNotInSnapshot = (code: string): boolean => code === 'RP6003' || code === 'RP1210'
+const isNotInSnapshot = (code: string): boolean =>
+  code === errorCodes.notInSnapshot || code === errorCodes.notCaptured

@@ -9,7 +9,7 @@ import {
   isSilence,
   restatectl,
 } from '@restate-preflight/core'
-import { isSilent } from '@restate-preflight/core/helpers'
+import { errorCodes, hasCode, isSilent } from '@restate-preflight/core/helpers'
 import { metadataHasNoQuorum, nodeIsDown } from '../../causes.ts'
 import { doNotProvision } from '../../metadata-members.ts'
 import { registrationOf } from '../../registration.ts'
@@ -93,7 +93,7 @@ export const metadataPath = defineCheck({
       peer: error.peer ?? 'the members of the metadata store',
     }
     if (available('read').size === 0) {
-      if (error.code === 'RP4009') return report('identity-differs', { node })
+      if (error.code === errorCodes.differentCluster) return report('identity-differs', { node })
       if (hasExternalMetadataStore(facts.configuration)) return report('external-store-silent', data)
       const follows = blamesTheQuorum(error) ? [metadataHasNoQuorum] : []
       return report('no-read-anywhere', data, { follows })
@@ -105,7 +105,15 @@ export const metadataPath = defineCheck({
 
 /** Whether the error means that there is no leader. A node without metadata addresses also fails if there is one. */
 const blamesTheQuorum = ({ code }: ErrorRecord): boolean =>
-  ['RP3001', 'RP4003', 'RP4005', 'RP4006', 'RP4011', 'RP4012'].includes(code)
+  hasCode(
+    { code },
+    errorCodes.noAnswer,
+    errorCodes.noMetadataLeader,
+    errorCodes.metadataLeaderNotReady,
+    errorCodes.metadataLeadershipLost,
+    errorCodes.peerUnreachable,
+    errorCodes.peerSilent,
+  )
 
 /** The node itself if it is cut off or a zombie. Otherwise, the node that its error names, if that one is down. */
 const troubledNode = (

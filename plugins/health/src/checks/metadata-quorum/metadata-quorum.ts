@@ -7,7 +7,7 @@ import {
   isSilence,
   nodeKey,
 } from '@restate-preflight/core'
-import { movedNodes, raftMembers } from '@restate-preflight/core/helpers'
+import { errorCodes, movedNodes, raftMembers } from '@restate-preflight/core/helpers'
 import type { MetadataServerView } from '@restate-preflight/core/model'
 import { doNotProvision } from '../../metadata-members.ts'
 import { nodeIsDown } from '../../causes.ts'
@@ -33,7 +33,14 @@ export const metadataQuorum = defineCheck({
   settleMs: 6_000,
   transitional: true,
   // The errors of nodes that find no leader, or cannot reach it.
-  explains: ['RP4003', 'RP4005', 'RP4006', 'RP4011', 'RP4012', 'RP6004'],
+  explains: [
+    errorCodes.noMetadataLeader,
+    errorCodes.metadataLeaderNotReady,
+    errorCodes.metadataLeadershipLost,
+    errorCodes.peerUnreachable,
+    errorCodes.peerSilent,
+    errorCodes.noNodeAvailable,
+  ],
   explainsOutages: ['unreadable'],
   messages: {
     'quorum-lost': {

@@ -1,4 +1,5 @@
 import { defineCheck, facts, hasExternalMetadataStore } from '@restate-preflight/core'
+import { wasNotRequested } from '@restate-preflight/core/helpers'
 
 const impact =
   'Partitions get no new leader, logs cannot move, nodes cannot start, and nothing can be deployed.'
@@ -46,7 +47,7 @@ export const metadataWritesAccepted = defineCheck({
     if (!hasExternalMetadataStore(facts.configuration))
       return notApplicable('the nodes store the metadata themselves')
     if (writes.status === 'unavailable')
-      return ['RP6003', 'RP1210'].includes(writes.error.code)
+      return wasNotRequested(writes.error)
         ? notApplicable('the snapshot does not contain the write counts of the nodes')
         : unknown(writes.error)
     if (writes.value.state !== 'refused') return

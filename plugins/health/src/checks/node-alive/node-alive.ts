@@ -9,7 +9,7 @@ import {
   preflight,
   restatectl,
 } from '@restate-preflight/core'
-import { errorName, isGatewayFailure, isLeaving } from '@restate-preflight/core/helpers'
+import { errorCodes, errorName, isGatewayFailure, isLeaving } from '@restate-preflight/core/helpers'
 import type { NodesConfiguration, RegisteredNode } from '@restate-preflight/core/model'
 import {
   addressIsWrong,
@@ -43,18 +43,18 @@ export const nodeAlive = defineCheck({
   },
   absence: { judged: ['ident'], spared: ['views', 'pods', 'reads'], handled: ['reads', 'servers'] },
   explains: [
-    'RP2101',
-    'RP2102',
-    'RP2103',
-    'RP2104',
-    'RP2301',
-    'RP2302',
-    'RP2506',
-    'RP2507',
-    'RP3001',
-    'RP4009',
-    'RP4011',
-    'RP4012',
+    errorCodes.connectionRefused,
+    errorCodes.hostUnreachable,
+    errorCodes.connectionTimedOut,
+    errorCodes.connectionClosed,
+    errorCodes.notHttp2,
+    errorCodes.http2Failed,
+    errorCodes.podNotRunning,
+    errorCodes.kubernetesNodeSilent,
+    errorCodes.noAnswer,
+    errorCodes.differentCluster,
+    errorCodes.peerUnreachable,
+    errorCodes.peerSilent,
   ],
   clues: ['emptied-node', 'left-in-old-store', 'shared-address', 'unregistered-change'],
   messages: {
@@ -162,7 +162,8 @@ export const nodeAlive = defineCheck({
       // As evidence: whether the cluster sees it alive.
       available('views')
       const address = nodes.find(({ key }) => key === node)?.address ?? node
-      if (error.code === 'RP4009') return report('other-cluster', { node, address, error: error.message })
+      if (error.code === errorCodes.differentCluster)
+        return report('other-cluster', { node, address, error: error.message })
       // A log server that has lost its log data exits whenever it starts.
       const follows = storageState === 'data-loss' && state === 'unreachable' ? [storageIsLost(node)] : []
       const data = { node, address, error: errorName(error) }

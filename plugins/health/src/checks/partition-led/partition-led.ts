@@ -10,7 +10,7 @@ import {
   isSilence,
   restatectl,
 } from '@restate-preflight/core'
-import { canCreateLogs } from '@restate-preflight/core/helpers'
+import { canCreateLogs, errorCodes } from '@restate-preflight/core/helpers'
 import { epochKey, freezeReason, type ClusterStateView } from '@restate-preflight/core/model'
 import { hasNoPlace, hasNoReplicas, logIsMissing, nodeIsDown, partitionsAreBlocked } from '../../causes.ts'
 import { claimsOf, newestClaimants } from './claims.ts'
@@ -115,7 +115,7 @@ export const partitionLed = defineCheck({
     if (current === null) {
       const notAsked = nodes.flatMap(({ key }) => {
         const view = look('views', key)
-        return view.status === 'unavailable' && view.error.code === 'RP6005' ? [view.error] : []
+        return view.status === 'unavailable' && view.error.code === errorCodes.nodeSkipped ? [view.error] : []
       })
       return unknown(
         notAsked[0] ??

@@ -1,5 +1,5 @@
 import { defineCheck, facts, list } from '@restate-preflight/core'
-import { failingPods, firstOf, stepsForFailingPods } from '@restate-preflight/core/helpers'
+import { errorCodes, failingPods, firstOf, stepsForFailingPods } from '@restate-preflight/core/helpers'
 
 export const podsRun = defineCheck({
   id: 'health/pods-run',
@@ -11,7 +11,7 @@ export const podsRun = defineCheck({
   absence: { handled: ['pods'] },
   settleMs: 0,
   required: false,
-  explains: ['RP2506', 'RP6004'],
+  explains: [errorCodes.podNotRunning, errorCodes.noNodeAvailable],
   messages: {
     'all-fail': {
       summary: 'Restate runs in no pod',
@@ -22,7 +22,7 @@ export const podsRun = defineCheck({
   run({ look, lifecycle, report, unknown, notApplicable }) {
     const read = look('pods')
     if (read.status === 'unavailable')
-      return read.error.code === 'RP6003'
+      return read.error.code === errorCodes.notInSnapshot
         ? notApplicable('the cluster was not read through Kubernetes: use --namespace')
         : unknown(read.error)
     if (lifecycle.state !== 'no-contact') return

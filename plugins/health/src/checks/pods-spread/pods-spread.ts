@@ -11,7 +11,7 @@ import {
   without,
   working,
 } from '@restate-preflight/core'
-import { kubectl } from '@restate-preflight/core/helpers'
+import { errorCodes, kubectl } from '@restate-preflight/core/helpers'
 import type { PodView } from '@restate-preflight/core/model'
 import { partFacts, readParts } from '../../cluster-parts.ts'
 
@@ -58,7 +58,7 @@ export const podsSpread = defineCheck({
     const { look, report, unknown, notApplicable } = context
     const read = look('pods')
     if (read.status === 'unavailable')
-      return read.error.code === 'RP6003'
+      return read.error.code === errorCodes.notInSnapshot
         ? notApplicable('the cluster was not read through Kubernetes: use --namespace')
         : unknown(read.error)
     const parts = readParts(context)

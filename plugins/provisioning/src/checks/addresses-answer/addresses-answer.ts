@@ -1,8 +1,17 @@
 import { defineCheck, facts, type Cause } from '@restate-preflight/core'
-import { isGatewayFailure, isSilent } from '@restate-preflight/core/helpers'
+import { errorCodes, isGatewayFailure, isSilent } from '@restate-preflight/core/helpers'
 
 /** Errors of a run that ended before it asked the address, or that did not ask it. They say nothing about the address. */
-const notAsked = new Set(['RP1210', 'RP1211', 'RP3006', 'RP6001', 'RP6002', 'RP6003', 'RP6005', 'RP6006'])
+const notAsked: ReadonlySet<string> = new Set([
+  errorCodes.notCaptured,
+  errorCodes.leftOutOfCapture,
+  errorCodes.callCancelled,
+  errorCodes.runTimedOut,
+  errorCodes.interrupted,
+  errorCodes.notInSnapshot,
+  errorCodes.nodeSkipped,
+  errorCodes.outOfReach,
+])
 
 export const addressesAnswer = defineCheck({
   id: 'provisioning/addresses-answer',
@@ -28,7 +37,8 @@ export const addressesAnswer = defineCheck({
     const contact = look('contacts')
     if (contact.status === 'collected') return
     const { code, message } = contact.error
-    if (code === 'RP4009') return notApplicable('it belongs to another cluster: see health/node-alive')
+    if (code === errorCodes.differentCluster)
+      return notApplicable('it belongs to another cluster: see health/node-alive')
     if (notAsked.has(code) || isGatewayFailure(contact.error) || available('contacts').size === 0)
       return unknown(contact.error)
     const silent = nodes.filter(({ address, registered }) => registered && address === target.id)

@@ -7,6 +7,7 @@ import {
   preflight,
   restatectl,
 } from '@restate-preflight/core'
+import { errorCodes } from '@restate-preflight/core/helpers'
 
 export const oneCluster = defineCheck({
   id: 'provisioning/one-cluster',
@@ -18,7 +19,7 @@ export const oneCluster = defineCheck({
   settleMs: 0,
   phase: 'always',
   // If there are two clusters, no metadata is read, because it could belong to either.
-  explains: ['RP6004'],
+  explains: [errorCodes.noNodeAvailable],
   explainsOutages: ['split'],
   messages: {
     split: {

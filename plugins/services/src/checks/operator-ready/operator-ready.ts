@@ -1,5 +1,5 @@
 import { defineCheck, facts, type Severity } from '@restate-preflight/core'
-import { elapsed, stepsToInspect, whyNotReady } from '@restate-preflight/core/helpers'
+import { elapsed, errorCodes, stepsToInspect, whyNotReady } from '@restate-preflight/core/helpers'
 import type { OperatorResource } from '@restate-preflight/core/model'
 
 const details = 'For {age}. Reason: {reason}.'
@@ -37,7 +37,7 @@ export const operatorReady = defineCheck({
   run({ look, now, options, lifecycle, report, unknown, notApplicable }) {
     const read = look('pods')
     if (read.status === 'unavailable')
-      return read.error.code === 'RP6003'
+      return read.error.code === errorCodes.notInSnapshot
         ? notApplicable('the cluster was not read through Kubernetes: use --namespace')
         : unknown(read.error)
     const { resources = [], unread = [] } = read.value.operator ?? {}
@@ -58,7 +58,7 @@ export const operatorReady = defineCheck({
     if (unready.length > 0) return
     // The permissions are optional. An unknown result would fail the audits of users who lack them.
     const [first] = unread
-    const broken = unread.find(({ error }) => error.code !== 'RP2503')
+    const broken = unread.find(({ error }) => error.code !== errorCodes.missingKubernetesPermission)
     if (broken !== undefined) unknown(broken.error)
     if (first !== undefined) notApplicable(`not checked: ${first.error.message}`)
     if (resources.length === 0) notApplicable('no resource of restate-operator was found')
