@@ -2,7 +2,7 @@ import type { Finding } from '@restate-preflight/core'
 import { lifecycleOf } from '@restate-preflight/core/host'
 import type { ClusterBuilder } from '@restate-preflight/testkit'
 import type { Asked } from '../src/can-i/ask.ts'
-import type { Judged, Question } from '../src/question/question.ts'
+import type { RuleAnswer, Question } from '../src/question/question.ts'
 import { applyRules, rules } from '../src/can-i/rules.ts'
 import { type Asking, situationOf } from '../src/question/situation.ts'
 
@@ -45,7 +45,7 @@ export const withoutResult: Pick<Asking, 'evidence'> = {
 }
 
 /** The answer of one rule, whatever the rules before it say; null if it has none. */
-export const applyRule = (name: string, ...args: Parameters<typeof answerFor>): Judged | null => {
+export const applyRule = (name: string, ...args: Parameters<typeof answerFor>): RuleAnswer | null => {
   const rule = rules.find((one) => one.name === name)
   if (rule === undefined) throw new Error(`there is no rule ${name}`)
   return rule.judge(answerFor(...args).situation)

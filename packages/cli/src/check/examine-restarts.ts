@@ -7,7 +7,7 @@ import {
   runStatus,
   type StatusReport,
 } from '@restate-preflight/engine'
-import { listGuards } from '@restate-preflight/engine/parts'
+import { listBanChecks } from '@restate-preflight/engine/parts'
 import { openHistoryOfRun } from '../history/ban-history.ts'
 import { loadBuiltinPlugins } from '../plugins/builtin-plugins.ts'
 import { prepareForRestart } from '../plugins/prepare.ts'
@@ -22,7 +22,7 @@ export const examineRestarts = async (
   return runStatus({
     source: recordedSource(snapshot),
     history: openHistoryOfRun({ live: true }, settings, { config: loaded.config, plan }),
-    plan: { planned: [], left: [], unplannedGuards: listGuards(plan) },
+    plan: { planned: [], left: [], unplannedBanChecks: listBanChecks(plan) },
     policy: { failOn: 'never', failOnUnknown: 'never' },
     confirm: 'off',
     tool: { name: '', version: '', plugins: [] },

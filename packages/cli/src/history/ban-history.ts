@@ -9,7 +9,7 @@ import type {
   PlannedCheck,
   SnapshotSource,
 } from '@restate-preflight/engine'
-import { findComparisonError, listComparingGuards, listGuards } from '@restate-preflight/engine/parts'
+import { findComparisonError, listComparingBanChecks, listBanChecks } from '@restate-preflight/engine/parts'
 import { historyFileOf } from './history-file.ts'
 import type { SharedRun } from './read-last-run.ts'
 
@@ -50,7 +50,7 @@ export const openBanHistory = (
     settings.gate === 'maintenance'
       ? settings.policy.requireHistory
       : settings.policy.requireHistory || profileOf('maintenance', config).policy?.requireHistory
-  const needsCounts = neededFacts(listComparingGuards(checks).map(({ check }) => check)).includes(
+  const needsCounts = neededFacts(listComparingBanChecks(checks).map(({ check }) => check)).includes(
     facts.history,
   )
   let known: BanHistory | undefined
@@ -75,4 +75,4 @@ export const openHistoryOfRun = (
   source: Pick<SnapshotSource, 'live'>,
   settings: Settings,
   { config, plan }: { readonly config: Config; readonly plan: Plan },
-): BanHistorySource | undefined => openBanHistory(source, { settings, config, checks: listGuards(plan) })
+): BanHistorySource | undefined => openBanHistory(source, { settings, config, checks: listBanChecks(plan) })

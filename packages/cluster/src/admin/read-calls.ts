@@ -1,4 +1,4 @@
-import { freshSeconds, handlerKey, isInDoubt, lateGroups } from '@restate-preflight/core/host'
+import { freshSeconds, handlerKey, needsMoreCalls, lateGroups } from '@restate-preflight/core/host'
 import type { CallGroup, Deployment, InvocationStatus } from '@restate-preflight/core/model'
 import type { CollectOptions } from '../options.ts'
 import { callGroupsIn, type OpenRow } from './call-groups.ts'
@@ -62,7 +62,7 @@ export const sampleCalls = async (source: CallSource): Promise<CallRead> => {
   const others = new Set(unsampled)
   const doubted = byHandler([...sampled, ...unsampled], first)
     .filter(({ groups, releaseSeconds }) =>
-      isInDoubt(
+      needsMoreCalls(
         groups.filter((one) => !others.has(one)),
         groups.filter((one) => others.has(one)),
         releaseSeconds,

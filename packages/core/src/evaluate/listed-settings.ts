@@ -7,8 +7,8 @@ import type { Snapshot } from '../snapshot/snapshot.ts'
 /** A snapshot in which `facts.settings` throws an error for a name that is not in its list. It would be undefined, and the check might pass. */
 export const withOnlyListedSettings = derived((snapshot: Snapshot): Snapshot => ({
   ...snapshot,
-  facts: guardAll(snapshot.facts),
-  previous: snapshot.previous && guardAll(snapshot.previous),
+  facts: restrictSettings(snapshot.facts),
+  previous: snapshot.previous && restrictSettings(snapshot.previous),
 }))
 
 /** The same for the settings of one node. */
@@ -27,11 +27,13 @@ export const refuseUnlistedSettings = <T>(fact: Fact<T>): Fact<T> => {
 export const describeUnlistedSetting = (name: string): string =>
   `facts.settings does not have "${name}"; declare it in \`facts\` with nodeSetting('${name}')`
 
-const guardAll = (all: Snapshot['facts']): Snapshot['facts'] => {
+const restrictSettings = (all: Snapshot['facts']): Snapshot['facts'] => {
   const byNode = all[facts.settings.id]
   if (byNode === undefined) return all
-  const guarded = Object.entries(byNode).map(([node, fact]) => [node, refuseUnlistedSettings(fact)] as const)
-  return { ...all, [facts.settings.id]: Object.fromEntries(guarded) }
+  const restricted = Object.entries(byNode).map(
+    ([node, fact]) => [node, refuseUnlistedSettings(fact)] as const,
+  )
+  return { ...all, [facts.settings.id]: Object.fromEntries(restricted) }
 }
 
 /** `JSON.stringify` asks for `toJSON`, and `await` for `then`. */

@@ -28,7 +28,7 @@ export interface SharedRequest {
 export interface FactOrigin {
   /** The requests that are sent for it. Empty if it does not come from the nodes or the Admin API. */
   readonly reads?: readonly SharedRequest[]
-  /** For a derived fact: the facts that are compared between snapshots. While it is in doubt, each re-check reads them. */
+  /** For a derived fact: the facts that are compared between snapshots. While it is undecided, each re-check reads them. */
   readonly compares?: readonly FactDefinition<unknown>[]
   /** Further facts that are read with it. */
   readonly uses?: readonly FactDefinition<unknown>[]

@@ -62,7 +62,7 @@ export const trafficOf = (snapshot: Snapshot, listed: Listed = {}): TrafficRepor
       // Groups lack the calls that an operator has paused, and come from a later query.
       const opened = Math.max(countOf(openOf.get(key) ?? []), isEstimate ? 0 : countOf(own.filter(isOpen)))
       const counts = countCalls(own.map(weighted), opened)
-      const calm: Judged =
+      const calm: HandlerState =
         counts.calls === 0 || hasGoodCalls(own, verdicts.get(key))
           ? { state: counts.calls === 0 ? 'idle' : 'fine', problem: null }
           : { state: 'doubt', problem: `no recent call to ${key} is known to have succeeded` }
@@ -111,7 +111,7 @@ export const trafficOf = (snapshot: Snapshot, listed: Listed = {}): TrafficRepor
   return { windowSeconds, stepSeconds, handlerCount: ranked.length, handlers, services }
 }
 
-type Judged = Pick<JudgedCalls, 'state' | 'problem'>
+type HandlerState = Pick<JudgedCalls, 'state' | 'problem'>
 
 const states: readonly TrafficState[] = ['outage', 'doubt', 'fine', 'idle']
 
@@ -131,13 +131,13 @@ const byHandler = <T extends Pick<CallGroup, 'service' | 'handler'>>(
 const hasGoodCalls = (groups: readonly CallGroup[], verdict: HandlerVerdict | undefined): boolean =>
   groups.some((group) => group.state === 'succeeded' || verdict?.results.get(group) === 'ok')
 
-const problemsIn = (snapshot: Snapshot): ReadonlyMap<string, Judged> =>
+const problemsIn = (snapshot: Snapshot): ReadonlyMap<string, HandlerState> =>
   new Map([
-    ...[...findBlockedHandlers(snapshot)].map(([key, problem]): [string, Judged] => [
+    ...[...findBlockedHandlers(snapshot)].map(([key, problem]): [string, HandlerState] => [
       key,
       { state: 'doubt', problem },
     ]),
-    ...handlerDoubts(snapshot).map((doubt): [string, Judged] => {
+    ...handlerDoubts(snapshot).map((doubt): [string, HandlerState] => {
       const key = handlerKey(doubt)
       const problem = {
         'new-error': `calls to ${key} have a new error`,
@@ -154,7 +154,7 @@ const problemsIn = (snapshot: Snapshot): ReadonlyMap<string, Judged> =>
       }[doubt.because]
       return [key, { state: 'doubt', problem }]
     }),
-    ...handlerOutages(snapshot).map(({ hasLasted, problem, seconds, ...outage }): [string, Judged] => [
+    ...handlerOutages(snapshot).map(({ hasLasted, problem, seconds, ...outage }): [string, HandlerState] => [
       handlerKey(outage),
       hasLasted
         ? { state: 'outage', problem }

@@ -62,7 +62,7 @@ import {
   type StatusReport,
 } from './report.ts'
 import { withClues } from './unusual/with-clues.ts'
-import { guardsAmong, insteadOfRestart, type RestartBan, withRestartWarning } from './restart-ban.ts'
+import { keepBanChecks, insteadOfRestart, type RestartBan, withRestartWarning } from './restart-ban.ts'
 import { withPods } from './pods.ts'
 
 /** The input of a report. */
@@ -115,7 +115,7 @@ export const draftReport = (input: ReportInput): ReportDraft => {
   const judged = input.checks.toSorted((a, b) => compareText(a.check.id, b.check.id))
   const pods = podsIn(snapshot)
   const waivers = holdingIn(input.waivers?.waivers ?? [], snapshot)
-  const { search = { guards: guardsAmong(judged) } } = input
+  const { search = { banChecks: keepBanChecks(judged) } } = input
   const clues = new Map(judged.map(({ check }) => [check.id, check.clues]))
   const { graded, restarts } = findingsOf(judged, snapshot, waivers, {
     explain: (found) =>

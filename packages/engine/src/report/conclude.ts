@@ -13,17 +13,18 @@ import type { GatePolicy } from './verdict.ts'
 export type ReportDraft = Omit<Report, 'verdict' | 'gate'>
 
 /** The evidence that a report does not hold. */
-export interface GateContext extends Pick<GateEvidence, 'nowMs' | 'wanted' | 'wantedGuards'> {
+export interface GateContext extends Pick<GateEvidence, 'nowMs' | 'wanted' | 'wantedBanChecks'> {
   /** Default: no check is required by the configuration, and none declares `facts.step`. */
   readonly plan?:
-    Partial<Pick<Plan, 'planned' | 'left' | 'skippedGuards' | 'required' | 'ofStep'>> | undefined
+    Partial<Pick<Plan, 'planned' | 'left' | 'skippedBanChecks' | 'required' | 'ofStep'>> | undefined
   /** Default: the deadline if the run is incomplete. */
   readonly abortedBy?: AbortCause | null
 }
 
 /** Decides the verdict, the exit code and the grades. Nothing else sets them: later evidence, such as a signal, is passed to this function again. */
 export const concludeReport = (draft: ReportDraft, policy: GatePolicy, context: GateContext): Report => {
-  const { nowMs, plan: { planned, left = [], skippedGuards = [], required = [], ofStep = [] } = {} } = context
+  const { nowMs, plan: { planned, left = [], skippedBanChecks = [], required = [], ofStep = [] } = {} } =
+    context
   const {
     grade,
     coverage,
@@ -55,7 +56,7 @@ export const concludeReport = (draft: ReportDraft, policy: GatePolicy, context: 
             },
       isOnlyAboutStep: planned?.length === 0,
       unreached: unreached.map(({ id }) => id),
-      skipped: [...left.filter(({ reason }) => reason === 'skipped'), ...skippedGuards].map(
+      skipped: [...left.filter(({ reason }) => reason === 'skipped'), ...skippedBanChecks].map(
         ({ check }) => check.id,
       ),
       coverage,

@@ -3,7 +3,7 @@ import { clusterBuilder } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { alive, run, sourceOf } from '../../test/runs.ts'
 import { gateAgain } from './gate-again.ts'
-import { findRestartBan, guardsAmong } from './restart-ban.ts'
+import { findRestartBan, keepBanChecks } from './restart-ban.ts'
 
 const banning = (id: string, per: 'node' | 'cluster', transitional: boolean) =>
   defineCheck({
@@ -48,5 +48,5 @@ it('does not list the nodes of a finding as damaged keys', async () => {
 })
 
 it('selects only the checks that can forbid a restart', () => {
-  expect(guardsAmong([{ check: alive }, { check: damaged }])).toEqual([{ check: damaged }])
+  expect(keepBanChecks([{ check: alive }, { check: damaged }])).toEqual([{ check: damaged }])
 })

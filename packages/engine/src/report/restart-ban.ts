@@ -22,7 +22,7 @@ export interface RestartBan {
 }
 
 /** The checks that can find a reason to keep all nodes running. */
-export const guardsAmong = <One extends Pick<PlannedCheck, 'check'>>(
+export const keepBanChecks = <One extends Pick<PlannedCheck, 'check'>>(
   planned: readonly One[],
 ): readonly One[] => planned.filter(({ check }) => canForbidRestarts(check))
 

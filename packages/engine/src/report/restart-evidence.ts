@@ -18,7 +18,7 @@ import { findRestartBan, type RestartBan } from './restart-ban.ts'
 /** How a command has looked for reasons against restarts. */
 export interface BanSearch {
   /** The results of the checks that can forbid restarts. */
-  readonly guards: readonly JudgedCheck[]
+  readonly banChecks: readonly JudgedCheck[]
   /** The IDs of such checks that did not run. Default: none. */
   readonly notRun?: readonly string[]
   /** The last recorded run, if the command has a history and does not record. */
@@ -35,7 +35,7 @@ export const gatherEvidence = (
   search: BanSearch,
   snapshot: Snapshot,
 ): RestartEvidence => {
-  const own = findRestartBan(findings, search.guards)
+  const own = findRestartBan(findings, search.banChecks)
   const ban = own?.isConfirmed === true ? own : (search.hiddenBan ?? own)
   // No running node may stop anyway, and a gap would only delay the way back to a quorum.
   return { ban, gaps: lacksQuorum(snapshot) ? [] : listGaps(search, snapshot) }
@@ -51,9 +51,9 @@ export const lacksQuorum = (snapshot: Snapshot): boolean => {
 const listGaps = (search: BanSearch, snapshot: Snapshot): readonly RestartGap[] => {
   const gaps: RestartGap[] = []
   const uncompared = findHistoryGap(search, snapshot)
-  for (const guard of search.guards) {
-    const error = guard.required ? findMissingResult(guard, snapshot) : undefined
-    if (error !== undefined) gaps.push({ cause: 'no-result', check: guard.check.id, error })
+  for (const judged of search.banChecks) {
+    const error = judged.required ? findMissingResult(judged, snapshot) : undefined
+    if (error !== undefined) gaps.push({ cause: 'no-result', check: judged.check.id, error })
   }
   if (uncompared !== null) gaps.push(uncompared)
   for (const check of search.notRun ?? []) gaps.push({ cause: 'not-run', check })

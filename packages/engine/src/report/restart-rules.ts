@@ -23,17 +23,17 @@ import type { GatePolicy } from './verdict.ts'
 export type GateRestarts = RestartAnswer<BanChecks>
 
 /** The answer as a report stores it, so that a later gate can use it. */
-export const summarizeRestarts = (restarts: RestartAnswer, { guards }: BanSearch): RestartsReport => ({
+export const summarizeRestarts = (restarts: RestartAnswer, { banChecks }: BanSearch): RestartsReport => ({
   answer: restarts.answer === 'unconfirmed-ban' ? 'ban' : restarts.answer,
   forbiddenBy: isForbidden(restarts) ? restarts.ban.unwaived : [],
   withoutResult: restarts.gaps.flatMap((gap) => (gap.cause === 'no-result' ? gap.check : [])),
-  searched: guards.map(({ check }) => check.id).toSorted(),
+  searched: banChecks.map(({ check }) => check.id).toSorted(),
 })
 
 interface Reported extends Pick<Report, 'findings' | 'comparedWith'> {
   readonly restarts?: RestartsReport | undefined
   /** IDs of the checks that must have looked for a ban in an earlier run. */
-  readonly wantedGuards?: readonly string[] | undefined
+  readonly wantedBanChecks?: readonly string[] | undefined
 }
 
 /** What the gate makes of a report. */
@@ -77,13 +77,13 @@ export const allowRestarts = (restarts: GateRestarts): readonly PolicyRule[] => 
 
 /** The findings have each ban, unless it is hidden. Only `forbiddenBy` names that one. */
 const readEvidence = (report: Reported): RestartEvidence<BanChecks> => {
-  const { findings, restarts, comparedWith, wantedGuards = [] } = report
+  const { findings, restarts, comparedWith, wantedBanChecks = [] } = report
   const { forbiddenBy = [], withoutResult = [], searched = [] } = restarts ?? {}
   const found = findRestartBan(findings, [])
   const checks = [...new Set([...forbiddenBy, ...(found?.checks ?? [])])]
   const unwaived = [...new Set([...forbiddenBy, ...(found?.unwaived ?? [])])]
   const gaps: RestartGap[] = withoutResult.map((check) => ({ cause: 'no-result', check }))
-  for (const check of wantedGuards) if (!searched.includes(check)) gaps.push({ cause: 'not-run', check })
+  for (const check of wantedBanChecks) if (!searched.includes(check)) gaps.push({ cause: 'not-run', check })
   if (comparedWith?.error != null)
     gaps.push({ cause: 'history', error: comparedWith.error, isUnreadable: comparedWith.isUnreadable })
   return { ban: { checks, unwaived, isConfirmed: true }, gaps }

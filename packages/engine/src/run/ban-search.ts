@@ -12,12 +12,12 @@ import type { JudgedCheck } from '../judge/judged-check.ts'
 import { findingsOf } from '../report/findings.ts'
 import { stopsNode } from '../report/finish-steps.ts'
 import type { RestartEvidence } from '../report/judge-restarts.ts'
-import { guardsAmong, type RestartBan } from '../report/restart-ban.ts'
+import { keepBanChecks, type RestartBan } from '../report/restart-ban.ts'
 import type { BanSearch } from '../report/restart-evidence.ts'
 import type { BanHistory } from '../select/ban-history.ts'
 import {
   checksFor,
-  listGuards,
+  listBanChecks,
   type Plan,
   type PlannedCheck,
   planOnlyForBans,
@@ -36,18 +36,18 @@ export const searchBans =
     const [read] = timeline.reads
     if (read === undefined) throw new RangeError('the timeline lacks the read to search')
     const { snapshot, history } = read
-    const planned = checksFor(guardsAmong(checks).map(planOnlyForBans), snapshot, history)
+    const planned = checksFor(keepBanChecks(checks).map(planOnlyForBans), snapshot, history)
     const judged = judgeSnapshot(planned, snapshot, lifecycleOf(snapshot))
     const policy = { mode, failOn: 'low', showsOnlyWorst: true, mayBeExcused: () => false } as const
     const next = confirming({ ...policy, judged })(timeline, now)
     if (next.kind === 'read') return { ...next, handOver: undefined }
-    const search = { guards: next.result.checks, history }
-    return done(findingsOf(search.guards, snapshot, [], { search }).evidence)
+    const search = { banChecks: next.result.checks, history }
+    return done(findingsOf(search.banChecks, snapshot, [], { search }).evidence)
   }
 
 /** The planned checks. `maintenance` adds all others that can forbid restarts, unless they are skipped or disabled. */
 export const listChecksToRun = ({ plan, policy }: RunInput): readonly PlannedCheck[] =>
-  policy.gate === 'maintenance' ? [...plan.planned, ...(plan.unplannedGuards ?? [])] : plan.planned
+  policy.gate === 'maintenance' ? [...plan.planned, ...(plan.unplannedBanChecks ?? [])] : plan.planned
 
 /** What a run with a history reads for its advice, because its own checks may not need it. */
 export const listFactsForAdvice = ({
@@ -57,12 +57,12 @@ export const listFactsForAdvice = ({
 }: RunInput): readonly FactDefinition<unknown>[] =>
   history === undefined && findHistoryError === undefined
     ? []
-    : neededFacts(listComparingGuards(listAllGuards(plan)).map(({ check }) => check)).filter(
+    : neededFacts(listComparingBanChecks(listAllBanChecks(plan)).map(({ check }) => check)).filter(
         ({ costly }) => costly !== true,
       )
 
 /** A check that only ran to find a ban is reported with that ban, or with the error that has kept it from looking. */
-export const dropIdleGuards = (checks: readonly JudgedCheck[]): readonly JudgedCheck[] =>
+export const dropIdleBanChecks = (checks: readonly JudgedCheck[]): readonly JudgedCheck[] =>
   checks.flatMap((judged) => {
     if (judged.isOnlyForBans !== true) return judged
     const judgements = judged.judgements.filter(({ outcome }) =>
@@ -83,14 +83,14 @@ interface Searched {
 
 /** What a run with these results has done to find a ban. */
 export const describeSearch = ({ plan, policy }: RunInput, searched: Searched, now: Moment): BanSearch => {
-  const guards = guardsAmong(searched.checks)
-  const skipped = guardsAmong(plan.left).filter(({ reason }) => reason === 'skipped')
-  const notRun = [...listAllGuards(plan), ...skipped]
-    .filter(({ check }) => !guards.some((one) => one.check === check))
+  const banChecks = keepBanChecks(searched.checks)
+  const skipped = keepBanChecks(plan.left).filter(({ reason }) => reason === 'skipped')
+  const notRun = [...listAllBanChecks(plan), ...skipped]
+    .filter(({ check }) => !banChecks.some((one) => one.check === check))
     // `maintenance` has compared with whatever history `can-i` would find.
     .filter(({ check }) => policy.gate !== 'maintenance' || check.phase !== 'compared')
   return {
-    guards,
+    banChecks,
     notRun: [...new Set(notRun.map(({ check }) => check.id))],
     history: searched.read.history ?? searched.lateHistory,
     hiddenBan: findHiddenBan(plan, searched, now),
@@ -98,8 +98,8 @@ export const describeSearch = ({ plan, policy }: RunInput, searched: Searched, n
 }
 
 /** The checks that can find a ban in the history. */
-export const listComparingGuards = (checks: readonly PlannedCheck[]): readonly PlannedCheck[] =>
-  guardsAmong(checks).filter(
+export const listComparingBanChecks = (checks: readonly PlannedCheck[]): readonly PlannedCheck[] =>
+  keepBanChecks(checks).filter(
     ({ check }) =>
       check.phase === 'compared' ||
       neededFacts([check]).some((fact) => fact === facts.earlierSnapshot || fact === facts.history),
@@ -113,9 +113,9 @@ const advisesRestart = ({ judgements }: JudgedCheck): boolean =>
     .flatMap(({ outcome }) => (outcome.kind === 'finding' ? outcome.drafts : []))
     .some(({ draft }) => draft.texts.fix?.some((step) => stopsNode(draftOf(step))))
 
-const listAllGuards = (plan: Plan): readonly PlannedCheck[] => [
-  ...listGuards(plan),
-  ...(plan.skippedGuards ?? []),
+const listAllBanChecks = (plan: Plan): readonly PlannedCheck[] => [
+  ...listBanChecks(plan),
+  ...(plan.skippedBanChecks ?? []),
 ]
 
 /** The advice obeys the history, and each check that the selection has left out, as far as its facts were read. That changes no finding, and so no exit code. */
@@ -125,8 +125,8 @@ const findHiddenBan = (
   now: Moment,
 ): RestartBan | null => {
   if (!checks.some(advisesRestart) && !mayNeedRestart(read.snapshot)) return null
-  const all = listAllGuards(plan)
-  const comparing = listComparingGuards(all)
+  const all = listAllBanChecks(plan)
+  const comparing = listComparingBanChecks(all)
   const left = all.filter((one) => {
     const hasRun = checks.some(({ check }) => check === one.check)
     if (comparing.includes(one)) return !hasRun || lateHistory?.earlier !== undefined

@@ -10,7 +10,7 @@ import type { Report } from '../report/report.ts'
 import { skipUncompared } from '../report/unread-history.ts'
 import type { BanHistory } from '../select/ban-history.ts'
 import { leftOutTexts } from '../select/plan.ts'
-import { describeSearch, dropIdleGuards } from './ban-search.ts'
+import { describeSearch, dropIdleBanChecks } from './ban-search.ts'
 import type { RunFindings } from './decide/decide-run.ts'
 import { wholeRun } from './recording.ts'
 import type { RunInput } from './run-types.ts'
@@ -32,7 +32,7 @@ export const reportRun = (
 ): Report => {
   const { plan, policy, waivers, tool } = input
   const { snapshot, lifecycle, read, first, rereads } = found
-  const shown = dropIdleGuards(found.checks)
+  const shown = dropIdleBanChecks(found.checks)
   const readError = input.findHistoryError?.() ?? null
   const unread = readError && skipUncompared(shown, readError, plan.planned, snapshot)
   const checks = unread?.checks ?? shown

@@ -51,7 +51,7 @@ export interface BanHistorySource {
   readonly read: (snapshot: Snapshot, signal: AbortSignal) => Promise<BanHistory | undefined>
 }
 
-/** The error that leaves a restart in doubt; otherwise null. By default, a history that lacks the cluster is like no history. */
+/** The error that leaves the answer about a restart unknown; otherwise null. By default, a history that lacks the cluster is like no history. */
 export const findComparisonError = (
   { error, isUnreadable }: { readonly error: ErrorRecord | null; readonly isUnreadable?: true | undefined },
   requireHistory: boolean | undefined,

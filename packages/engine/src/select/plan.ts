@@ -91,9 +91,9 @@ export interface Plan {
   /** The checks that are only left out for their cost, and can find the cause of an outage. Default: none. */
   readonly explaining?: readonly PlannedCheck[]
   /** The checks that can forbid restarts, and are only left out for their cost or because they are not selected. Default: none. */
-  readonly unplannedGuards?: readonly PlannedCheck[]
+  readonly unplannedBanChecks?: readonly PlannedCheck[]
   /** The built-in checks that can forbid restarts, and are skipped. The advice still obeys them. Default: none. */
-  readonly skippedGuards?: readonly PlannedCheck[]
+  readonly skippedBanChecks?: readonly PlannedCheck[]
   /** The checks with `facts.step` that are asked at the end of the run. Default: none. */
   readonly ofStep?: readonly PlannedCheck[]
   /** The IDs of the planned checks that the configuration requires. They need a result, also if the run does not reach what they read. Default: none. */
@@ -127,15 +127,15 @@ export const planChecks = (plugins: readonly Plugin[], selection: Selection): Pl
   const planned: PlannedCheck[] = []
   const explaining: PlannedCheck[] = []
   const left: LeftOut[] = []
-  const unplannedGuards: PlannedCheck[] = []
-  const skippedGuards: PlannedCheck[] = []
+  const unplannedBanChecks: PlannedCheck[] = []
+  const skippedBanChecks: PlannedCheck[] = []
   for (const check of checks) {
     const setting = selection.settings[check.id]
     const reason = reasonToLeave(check, selection, setting)
     const waits = !isAboutStep(check) && waitsForRequest(check, selection)
     const isUnplanned = reason === 'not-selected' || (waits && reason === null)
     if (isUnplanned && check.onRequest !== true && canForbidRestarts(check))
-      unplannedGuards.push(planOnlyForBans(plannedCheck(check, setting)))
+      unplannedBanChecks.push(planOnlyForBans(plannedCheck(check, setting)))
     // `--skip` is also the way past a custom check that is broken, so that one must not run at all.
     if (
       reason === 'skipped' &&
@@ -143,7 +143,7 @@ export const planChecks = (plugins: readonly Plugin[], selection: Selection): Pl
       !isCustomCheck(check.id) &&
       canForbidRestarts(check)
     )
-      skippedGuards.push(plannedCheck(check, setting))
+      skippedBanChecks.push(plannedCheck(check, setting))
     if (waits) {
       if (reason === null && canExplain(check))
         explaining.push({ ...plannedCheck(check, setting), required: false })
@@ -155,7 +155,7 @@ export const planChecks = (plugins: readonly Plugin[], selection: Selection): Pl
   const required = planned
     .filter((one) => one.required && selection.settings[one.check.id]?.required === true)
     .map(({ check }) => check.id)
-  return { planned, left, explaining, unplannedGuards, skippedGuards, required }
+  return { planned, left, explaining, unplannedBanChecks, skippedBanChecks, required }
 }
 
 /** Checks that compare snapshots run only if there is an earlier snapshot. Those that can forbid restarts also get the history. */
@@ -172,18 +172,18 @@ export const checksFor = (
   })
 }
 
-/** Whether a check can find a reason to keep all nodes running. Such a check is called a guard. */
+/** Whether a check can find a reason to keep all nodes running. Such a check is called a ban check. */
 export const canForbidRestarts = ({ messages }: Check): boolean =>
   Object.values<Message>(messages).some(({ keepNodesRunning }) => keepNodesRunning)
 
-/** All guards that are neither skipped nor disabled. */
-export const listGuards = ({ planned, unplannedGuards = [] }: Plan): readonly PlannedCheck[] => [
+/** All ban checks that are neither skipped nor disabled. */
+export const listBanChecks = ({ planned, unplannedBanChecks = [] }: Plan): readonly PlannedCheck[] => [
   ...planned.filter(({ check }) => canForbidRestarts(check)),
-  ...unplannedGuards,
+  ...unplannedBanChecks,
 ]
 
 /**
- * A guard of which only the bans are kept. A built-in one may be without a result if it needs expensive facts or an earlier run, because
+ * A ban check of which only the bans are kept. A built-in one may be without a result if it needs expensive facts or an earlier run, because
  * most saved snapshots lack these.
  */
 export const planOnlyForBans = (planned: PlannedCheck): PlannedCheck => {

@@ -149,8 +149,8 @@ const judgeWithoutNodes = (word: string, { snapshot, lifecycle }: Observation): 
     }
   const outage = word === 'serving' ? lifecycle.outages.find(({ kind }) => kind !== 'handler') : undefined
   if (outage !== undefined) return { met: false, because: outage.problem, hopeless: null }
-  const doubt = word === 'serving' ? whyProbesAreOpen(snapshot) : null
-  if (doubt !== null) return { met: false, because: doubt, hopeless: null }
+  const openProbes = word === 'serving' ? whyProbesAreOpen(snapshot) : null
+  if (openProbes !== null) return { met: false, because: openProbes, hopeless: null }
   if (findEvidence(snapshot, lifecycle, []) !== null)
     return { met: true, because: 'all partitions answer a query of the Admin API', hopeless: null }
   const counts = factOf(snapshot, facts.invocations)

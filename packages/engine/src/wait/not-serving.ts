@@ -8,7 +8,7 @@ import {
   waitingLeaders,
   wasCutShort,
 } from '@restate-preflight/core/host'
-import { factsInDoubt, withDerivedFacts } from '../run/confirm/derived-facts.ts'
+import { listFactsToRecheck, withDerivedFacts } from '../run/confirm/derived-facts.ts'
 import { whyWritesMayFail } from './recent-writes.ts'
 import { findEvidence, noEvidence } from '../report/evidence.ts'
 import { hasFailed, unreadText } from '../report/scope/unread.ts'
@@ -58,7 +58,9 @@ const whyCallsFail = (
   const outage = outagesIn(compared, lifecycle).find(({ kind }) => kind !== 'handler')
   if (outage !== undefined) return outage.problem
   if (findEvidence(snapshot, lifecycle, lifecycle.outages) === null) return noEvidence
-  return factsInDoubt(compared).length > 0 ? 'records are waiting, and have not been seen to move yet' : null
+  return listFactsToRecheck(compared).length > 0
+    ? 'records are waiting, and have not been seen to move yet'
+    : null
 }
 
 /** A closed port may be normal. But probes that were still running at the deadline may have been about to show an outage. */

@@ -6,7 +6,7 @@
 import { facts, type Snapshot } from '@restate-preflight/core'
 import { factOf } from '@restate-preflight/core/host'
 import { withDerivedFacts } from '../run/confirm/derived-facts.ts'
-import { isInDoubt } from '../run/confirm/doubt.ts'
+import { needsRecheck } from '../run/confirm/undecided.ts'
 import { stuckAfterMs } from '../run/confirm/stuck-leaders.ts'
 
 /** Adds `facts.metadataWrites`, from the snapshots that `recentWrites` has kept. */
@@ -27,7 +27,7 @@ export const recentWrites = (earlier: readonly Snapshot[], latest: Snapshot): re
 /** Why the polls so far cannot rule out that writes fail; null if they can. */
 export const whyWritesMayFail = (snapshot: Snapshot): string | null => {
   const writes = factOf(snapshot, facts.metadataWrites)
-  return writes.status === 'unavailable' && isInDoubt(writes.error) ? writes.error.message : null
+  return writes.status === 'unavailable' && needsRecheck(writes.error) ? writes.error.message : null
 }
 
 const isOld = (other: Snapshot, latest: Snapshot): boolean =>

@@ -10,7 +10,7 @@ import {
   type DriveInput,
   everyRunReads,
   fullRequest,
-  guardsAmong,
+  keepBanChecks,
   type KnownMember,
   type Moment,
   type Next,
@@ -24,7 +24,7 @@ import {
 } from '@restate-preflight/engine/parts'
 import { judgeNodeStep } from './custom-checks.ts'
 import type { ClusterReading } from '../question/danger.ts'
-import type { Judged, Question } from '../question/question.ts'
+import type { RuleAnswer, Question } from '../question/question.ts'
 import { applyRules, type Ruling } from './rules.ts'
 import { type NodeSituation, situationOf } from '../question/situation.ts'
 import { withStoredCalls } from '../upgrade/with-stored-calls.ts'
@@ -46,7 +46,7 @@ export interface AskInput
   /** Called before findings that forbid stopping any node are checked again. */
   readonly onWait?: ((pending: number, ms: number) => void) | undefined
   /** Called after each answer that is not yes, with the milliseconds that are left to wait. */
-  readonly onAnswer?: ((judged: Judged, leftMs: number) => void) | undefined
+  readonly onAnswer?: ((judged: RuleAnswer, leftMs: number) => void) | undefined
 }
 
 /** An answer, and what it rests on. */
@@ -85,7 +85,7 @@ export const askCluster = (input: AskInput): Promise<Asked> => {
   })
 }
 
-type AskProgress = RecheckProgress | { readonly judged: Judged; readonly leftMs: number }
+type AskProgress = RecheckProgress | { readonly judged: RuleAnswer; readonly leftMs: number }
 
 /** What is kept from one read to the next. An attempt is the reads that lead to one answer, and a wait has many attempts. */
 interface Kept {
@@ -156,7 +156,9 @@ const deadlineOf = ({ last, untilMs }: Kept): number | undefined => last && unti
 
 /** The facts that the rules depend on. `silent` are nodes that did not answer just now, and are not asked again. */
 const requestFor = (checks: readonly PlannedCheck[], silent?: ReadonlySet<string>): ReadRequest => {
-  const ofGuards = neededFacts([...guardsAmong(checks), ...checksOfStep(checks)].map(({ check }) => check))
+  const ofBanChecks = neededFacts(
+    [...keepBanChecks(checks), ...checksOfStep(checks)].map(({ check }) => check),
+  )
   return fullRequest(
     [
       ...everyRunReads,
@@ -171,7 +173,7 @@ const requestFor = (checks: readonly PlannedCheck[], silent?: ReadonlySet<string
       ...derivedFacts,
       facts.deployments,
       facts.services,
-      ...ofGuards,
+      ...ofBanChecks,
     ],
     silent,
   )

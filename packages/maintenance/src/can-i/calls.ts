@@ -1,12 +1,12 @@
 import { facts, type Lifecycle, nodeKey, type Outage } from '@restate-preflight/core'
 import { errorCodes, factOf, isProbed } from '@restate-preflight/core/host'
 import type { Blocker } from '@restate-preflight/engine/parts'
-import { type Judged, noDetails } from '../question/question.ts'
-import type { Modelled } from '../question/situation.ts'
+import { type RuleAnswer, noDetails } from '../question/question.ts'
+import type { KnownSituation } from '../question/situation.ts'
 import { askAgain, findOutWhy } from './ways-out.ts'
 
 /** Probes are refused or get no answer on a path that does not lead through the nodes. If it does, stopping them may be the cure. */
-export const judgeHangingCalls = (situation: Modelled): Judged | null => {
+export const judgeHangingCalls = (situation: KnownSituation): RuleAnswer | null => {
   const { lifecycle, earlier } = situation
   const blockers = probed(lifecycle)
     .filter(({ nodes }) => !nodes.some((node) => isAsked(node, situation)))
@@ -26,15 +26,15 @@ export const judgeHangingCalls = (situation: Modelled): Judged | null => {
 }
 
 /** Nodes that are down make no outage worse. And a restart may be the cure, so an accepted pause ends the wait for calls to work. */
-export const mayStopInOutage = ({ areDown, question, hasWaited }: Modelled): boolean =>
+export const mayStopInOutage = ({ areDown, question, hasWaited }: KnownSituation): boolean =>
   areDown || (hasWaited && question.downtimeMs !== undefined)
 
 /** The paths on which probes are refused or get no answer. */
-export const hangingCalls = (situation: Modelled): readonly Blocker[] =>
+export const hangingCalls = (situation: KnownSituation): readonly Blocker[] =>
   probed(situation.lifecycle).map(blockerFor)
 
 /** A sentence that says so if no probe was answered through an ingress that stays; otherwise null. */
-export const callsNotTried = (situation: Modelled): string | null => {
+export const callsNotTried = (situation: KnownSituation): string | null => {
   const probes = factOf(situation.snapshot, facts.probes)
   const staying =
     probes.status === 'collected'
@@ -49,7 +49,7 @@ export const callsNotTried = (situation: Modelled): string | null => {
     : `Calls were not tried: ${error.message}.`
 }
 
-const isAsked = (node: string | null, { question }: Modelled): boolean =>
+const isAsked = (node: string | null, { question }: KnownSituation): boolean =>
   [...question.nodes].some((id) => nodeKey(id) === node)
 
 const maxExamples = 10

@@ -1,7 +1,7 @@
 import type { Snapshot } from '@restate-preflight/core'
 import type { PlannedCheck } from '@restate-preflight/engine'
 import { judgeStep, type StepResults } from '@restate-preflight/engine/parts'
-import { type Judged, noDetails, type Question } from '../question/question.ts'
+import { type RuleAnswer, noDetails, type Question } from '../question/question.ts'
 import type { Asking } from '../question/situation.ts'
 
 /** Undefined for a Kubernetes node without nodes of this cluster, because nothing happens to the cluster. */
@@ -21,7 +21,7 @@ export const judgeNodeStep = (
 export const customCheckRefuses = ({
   custom,
   question: { accepted = [] },
-}: Pick<Asking, 'custom' | 'question'>): Judged | null => {
+}: Pick<Asking, 'custom' | 'question'>): RuleAnswer | null => {
   const all = custom?.refusals ?? []
   const open = all.filter(({ consequence }) => !accepted.includes(consequence))
   const shown = open.length > 0 ? open : all

@@ -1,13 +1,13 @@
 import { type NameOf, preflight } from '@restate-preflight/core'
 import { offsetText } from '@restate-preflight/core/helpers'
 import { type Dispute, listNodes, toAction } from '@restate-preflight/core/host'
-import { type Judged, noDetails } from '../question/question.ts'
-import type { Modelled } from '../question/situation.ts'
+import { type RuleAnswer, noDetails } from '../question/question.ts'
+import type { KnownSituation } from '../question/situation.ts'
 import { viewPauseMs } from './steadiness.ts'
 import { askAgain } from './ways-out.ts'
 
 /** A needed node answers, but its peers do not count it as alive, so Restate would not move anything to it. */
-export const nodeDisputed = (situation: Modelled): Judged | null => {
+export const nodeDisputed = (situation: KnownSituation): RuleAnswer | null => {
   const { effect, parts, earlier } = situation
   const needed = [...(parts.disputes ?? [])].filter(([key]) =>
     effect.dependsOn.some(({ node }) => node === key),

@@ -15,7 +15,7 @@ import { fiveNodes } from '../../test/five-nodes.ts'
 import { nodeDisputed } from './disputed.ts'
 import type { Question } from '../question/question.ts'
 import { rules } from './rules.ts'
-import type { Modelled } from '../question/situation.ts'
+import type { KnownSituation } from '../question/situation.ts'
 import { nodeNotReady, recheckForReplicas } from './stopping.ts'
 import { memberStuck } from './weak-members.ts'
 
@@ -152,7 +152,7 @@ it('offers to add a standby metadata server, and does not take it for a lost mem
 })
 
 /** A stop of N1 that has to wait for these nodes. */
-const waitingFor = (...dependsOn: Effect['dependsOn']): Modelled => {
+const waitingFor = (...dependsOn: Effect['dependsOn']): KnownSituation => {
   const { situation } = answerFor(clusterBuilder({ nodes: 4 }), stop(1))
   if ('unread' in situation) return expect.unreachable()
   return { ...situation, effect: { answer: 'not-now', blockers: [], dependsOn } }
@@ -227,6 +227,8 @@ it.for([
   ['partitions', undefined],
 ] as const)('only blames a stuck member if the metadata store needs it: %s', ([subsystem, answer]) => {
   const situation = waitingFor({ subsystem, node: 'N3' })
-  const members = [{ node: 'N3', state: 'stuck' }] as unknown as NonNullable<Modelled['parts']['members']>
+  const members = [{ node: 'N3', state: 'stuck' }] as unknown as NonNullable<
+    KnownSituation['parts']['members']
+  >
   expect(memberStuck({ ...situation, parts: { ...situation.parts, members } })?.answer).toBe(answer)
 })

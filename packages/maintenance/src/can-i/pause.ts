@@ -1,14 +1,14 @@
 import { type Action, agree, canStoreLogs, preflight } from '@restate-preflight/core'
 import { listNodes, toAction } from '@restate-preflight/core/host'
 import { blockerOf } from './loss-text.ts'
-import { type Judged, noDetails, sameQuestion } from '../question/question.ts'
-import type { Modelled } from '../question/situation.ts'
+import { type RuleAnswer, noDetails, sameQuestion } from '../question/question.ts'
+import type { KnownSituation } from '../question/situation.ts'
 
-export const isPauseAccepted = (situation: Modelled): boolean =>
+export const isPauseAccepted = (situation: KnownSituation): boolean =>
   situation.isOnlyPause && situation.question.downtimeMs !== undefined
 
 /** Yes, with what stops until the nodes are back. */
-export const pauseAccepted = (situation: Modelled): Judged | null => {
+export const pauseAccepted = (situation: KnownSituation): RuleAnswer | null => {
   const { parts, withoutRepository, question } = situation
   const { nodes, downtimeMs } = question
   if (downtimeMs === undefined || !situation.isOnlyPause) return null
@@ -31,7 +31,10 @@ export const pauseAccepted = (situation: Modelled): Judged | null => {
 }
 
 /** What a restart is not known to repair. A silent leader is left out, because another replica or its own start replaces it. */
-export const alreadyBroken = ({ lifecycle, parts: { logs, configuration } }: Modelled): string | undefined =>
+export const alreadyBroken = ({
+  lifecycle,
+  parts: { logs, configuration },
+}: KnownSituation): string | undefined =>
   // Open segments keep working, but each log needs a new one after a restart.
   logs.defaultProvider.kind === 'replicated' && !canStoreLogs(configuration, logs.defaultProvider.replication)
     ? 'there are too few log servers for the log replication'
@@ -39,7 +42,7 @@ export const alreadyBroken = ({ lifecycle, parts: { logs, configuration } }: Mod
         ?.problem
 
 /** How to restart nodes that the cluster cannot do without. */
-export const acceptPause = (situation: Modelled): readonly Action[] => {
+export const acceptPause = (situation: KnownSituation): readonly Action[] => {
   const { parts, question } = situation
   if (!situation.isOnlyPause) return []
   if (question.isForPlan === true) {

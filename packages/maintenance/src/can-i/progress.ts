@@ -5,10 +5,10 @@
 
 import { derived, facts, nodeKey, type Outage, type Snapshot, valueOf } from '@restate-preflight/core'
 import { listNodes, outagesIn } from '@restate-preflight/core/host'
-import { type Blocker, comparedWithEarlier, factsInDoubt } from '@restate-preflight/engine/parts'
+import { type Blocker, comparedWithEarlier, listFactsToRecheck } from '@restate-preflight/engine/parts'
 import { mayStopInOutage } from './calls.ts'
-import { type Judged, noDetails } from '../question/question.ts'
-import type { Modelled } from '../question/situation.ts'
+import { type RuleAnswer, noDetails } from '../question/question.ts'
+import type { KnownSituation } from '../question/situation.ts'
 import { askAgain, findOutWhy } from './ways-out.ts'
 
 /** Admin nodes refresh their view within this time, so a busy leader has moved by the next read. */
@@ -18,7 +18,7 @@ export const progressPauseMs = 2_000
  * A sequencer does not reach a log server, or a leader applies nothing, or the reads so far cannot rule this out. If one of the nodes
  * is involved, stopping it may be the cure.
  */
-export const recordsStuck = (situation: Modelled): Judged | null => {
+export const recordsStuck = (situation: KnownSituation): RuleAnswer | null => {
   if (mayStopInOutage(situation)) return null
   const asked = new Set([...situation.question.nodes].map(nodeKey))
   const blockers = standstills(situation)
@@ -38,11 +38,11 @@ export const recordsStuck = (situation: Modelled): Judged | null => {
 }
 
 /** The links on which no records arrive, and the leaders that apply none. */
-export const stuckRecords = (situation: Modelled): readonly Blocker[] =>
+export const stuckRecords = (situation: KnownSituation): readonly Blocker[] =>
   standstills(situation).map(({ blocker }) => blocker)
 
 /** The outages of the latest read, with those that only the reads before it show. */
-export const outagesSoFar = derived((situation: Modelled): readonly Outage[] =>
+export const outagesSoFar = derived((situation: KnownSituation): readonly Outage[] =>
   outagesIn(compared(situation), situation.lifecycle),
 )
 
@@ -53,7 +53,7 @@ interface Standstill {
 
 const maxExamples = 10
 
-const standstills = (situation: Modelled): readonly Standstill[] => {
+const standstills = (situation: KnownSituation): readonly Standstill[] => {
   const { nameOf } = situation.parts
   const snapshot = compared(situation)
   const blocker = (subsystem: Blocker['subsystem'], reason: string, ids: readonly number[]): Blocker => ({
@@ -78,10 +78,10 @@ const standstills = (situation: Modelled): readonly Standstill[] => {
 }
 
 /** A recording has one read, and a first read is repeated in any case. */
-const isInDoubt = (situation: Modelled): boolean =>
-  (situation.earlier ?? []).length > 0 && factsInDoubt(compared(situation)).length > 0
+const isInDoubt = (situation: KnownSituation): boolean =>
+  (situation.earlier ?? []).length > 0 && listFactsToRecheck(compared(situation)).length > 0
 
 /** The latest read, with the facts that are derived from the earlier ones. */
-export const compared: (situation: Modelled) => Snapshot = derived(
-  ({ snapshot, earlier }: Modelled): Snapshot => comparedWithEarlier(snapshot, earlier ?? []),
+export const compared: (situation: KnownSituation) => Snapshot = derived(
+  ({ snapshot, earlier }: KnownSituation): Snapshot => comparedWithEarlier(snapshot, earlier ?? []),
 )

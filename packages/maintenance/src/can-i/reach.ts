@@ -15,11 +15,11 @@ import {
   listNodes,
   quorumsWithoutSlow,
 } from '@restate-preflight/core/host'
-import { type Judged, noDetails } from '../question/question.ts'
-import type { Modelled } from '../question/situation.ts'
+import { type RuleAnswer, noDetails } from '../question/question.ts'
+import type { KnownSituation } from '../question/situation.ts'
 
 /** The answer depends on nodes that may be down, or only cut off from this machine. */
-export const nodeHidden = ({ parts, effect }: Modelled): Judged | null => {
+export const nodeHidden = ({ parts, effect }: KnownSituation): RuleAnswer | null => {
   const hidden = parts.configuration.nodes.filter(({ id }) => isHidden(parts, id)).map(({ id }) => id)
   return effect.answer === 'unknown' && hidden.length > 0
     ? cannotReach(parts, hidden, 'and no admin node reports which nodes are alive')
@@ -27,13 +27,17 @@ export const nodeHidden = ({ parts, effect }: Modelled): Judged | null => {
 }
 
 /** The cluster would need nodes that only this machine cannot reach. They are alive, but their log server may have failed. */
-export const nodeOutOfReach = ({ parts, components, question: { nodes } }: Modelled): Judged | null => {
+export const nodeOutOfReach = ({
+  parts,
+  components,
+  question: { nodes },
+}: KnownSituation): RuleAnswer | null => {
   const unseen = unseenNodes(parts).difference(nodes)
   return without(components, nodes, unseen).answer === 'yes' ? null : needsUnseen(parts, unseen)
 }
 
 /** Without nodes, the largest sets are the answer. */
-export const largestOutOfReach = ({ parts, question }: Modelled): Judged | null => {
+export const largestOutOfReach = ({ parts, question }: KnownSituation): RuleAnswer | null => {
   const unseen = unseenNodes(parts)
   const isAnswer = question.withLargest === true && question.nodes.size === 0
   return isAnswer && unseen.size > 0 && largestWithinReach(parts) === null ? needsUnseen(parts, unseen) : null
@@ -57,14 +61,14 @@ const unseenNodes = ({ configuration, identOf }: ClusterParts): ReadonlySet<numb
     }),
   )
 
-const needsUnseen = (parts: ClusterParts, unseen: ReadonlySet<number>): Judged =>
+const needsUnseen = (parts: ClusterParts, unseen: ReadonlySet<number>): RuleAnswer =>
   cannotReach(parts, [...unseen], 'which the cluster would need')
 
 const cannotReach = (
   { identOf, nameOf }: ClusterParts,
   nodes: readonly number[],
   consequence: string,
-): Judged => {
+): RuleAnswer => {
   // For example, a certificate that is not trusted here.
   const [steps] = nodes.flatMap((id) => {
     const ident = identOf(nodeKey(id))

@@ -18,10 +18,10 @@ import {
 } from '@restate-preflight/core/host'
 import { freezeReason, type RegisteredNode, type Segment } from '@restate-preflight/core/model'
 import { hasRecords } from './remains.ts'
-import type { Modelled } from '../question/situation.ts'
+import type { KnownSituation } from '../question/situation.ts'
 
 /** The steps that move everything to other nodes, in order. */
-export const listStepsToEmpty = (situation: Modelled): readonly ActionDraft[] => {
+export const listStepsToEmpty = (situation: KnownSituation): readonly ActionDraft[] => {
   const { parts, snapshot, question } = situation
   const { partitions, onOneNode } = findHoldings(parts, question.nodes)
   const frozen = partitions.filter(
@@ -70,7 +70,7 @@ const takeSnapshots: ActionDraft = {
  * Restate only confirms a trim with a write quorum of each segment, although the log servers that run delete their records anyway. After any
  * confirmed trim, it drops the segments that are empty (`crates/bifrost/src/watchdog.rs`).
  */
-const listStepsToTrim = ({ parts, snapshot }: Modelled): readonly ActionDraft[] => {
+const listStepsToTrim = ({ parts, snapshot }: KnownSituation): readonly ActionDraft[] => {
   const down = findDownNodes(snapshot)
   const blocked = parts.logs.logs.filter(({ chain }) =>
     chain.some((one) => lacksWriteQuorum(one, parts, down)),
@@ -99,7 +99,7 @@ const listStepsToTrim = ({ parts, snapshot }: Modelled): readonly ActionDraft[] 
 }
 
 /** The steps after which no quorum counts on the nodes. They need no snapshots. */
-export const listStepsToHandOver = (situation: Modelled): readonly ActionDraft[] => {
+export const listStepsToHandOver = (situation: KnownSituation): readonly ActionDraft[] => {
   const { parts, snapshot, question } = situation
   const { active, writable, written, voting } = findHoldings(parts, question.nodes)
   const steps: ActionDraft[] = []
@@ -151,7 +151,7 @@ export const listStepsToHandOver = (situation: Modelled): readonly ActionDraft[]
 }
 
 /** To seal a segment, Restate copies its last records to a write quorum. Without one, that fails if any record was under way. */
-const warnOfUnknownTail = ({ parts, snapshot }: Modelled): string => {
+const warnOfUnknownTail = ({ parts, snapshot }: KnownSituation): string => {
   const down = findDownNodes(snapshot)
   const lasts = parts.logs.logs.flatMap(({ chain }) => chain.at(-1) ?? [])
   if (down.size === 0 || !lasts.some((segment) => lacksWriteQuorum(segment, parts, down))) return ''

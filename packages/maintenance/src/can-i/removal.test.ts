@@ -3,9 +3,9 @@ import type { Loglet } from '@restate-preflight/core/model'
 import { clusterBuilder, type ClusterBuilder, withExternalMetadata } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { answerFor } from '../../test/answers.ts'
-import type { Judged } from '../question/question.ts'
+import type { RuleAnswer } from '../question/question.ts'
 
-const remove = (builder: ClusterBuilder, nodes: readonly number[]): Judged =>
+const remove = (builder: ClusterBuilder, nodes: readonly number[]): RuleAnswer =>
   answerFor(builder, { step: 'remove', nodes: new Set(nodes) })
 
 describe('can-i remove', () => {

@@ -29,18 +29,22 @@ import {
   type ReplicationProperty,
 } from '@restate-preflight/core/model'
 import { listLastSteps } from './last-steps.ts'
-import { type Judged, noDetails, sameQuestion } from '../question/question.ts'
+import { type RuleAnswer, noDetails, sameQuestion } from '../question/question.ts'
 import { hasRecords, listRemains } from './remains.ts'
 import { listStepsToEmpty, listStepsToHandOver } from './removal-steps.ts'
-import type { Modelled } from '../question/situation.ts'
+import type { KnownSituation } from '../question/situation.ts'
 import { findOutWhy } from './ways-out.ts'
 
-export const noNodeLeft = ({ parts, question: { step, nodes } }: Modelled): Judged | null =>
+export const noNodeLeft = ({ parts, question: { step, nodes } }: KnownSituation): RuleAnswer | null =>
   step === 'remove' && parts.configuration.nodes.every(({ id }) => nodes.has(id))
     ? { ...noDetails, answer: 'no', because: 'no other node is left' }
     : null
 
-export const tooFewNodesLeft = ({ parts, snapshot, question: { step, nodes } }: Modelled): Judged | null => {
+export const tooFewNodesLeft = ({
+  parts,
+  snapshot,
+  question: { step, nodes },
+}: KnownSituation): RuleAnswer | null => {
   const shortages = step === 'remove' ? shortagesWithout(parts, nodes) : []
   const [first] = shortages
   if (first === undefined) return null
@@ -65,7 +69,7 @@ export const tooFewNodesLeft = ({ parts, snapshot, question: { step, nodes } }: 
 }
 
 /** Without snapshots, Restate keeps the old records on the nodes that leave. Old versions do not report their settings. */
-export const snapshotsMissing = (situation: Modelled): Judged | null => {
+export const snapshotsMissing = (situation: KnownSituation): RuleAnswer | null => {
   const { parts, question } = situation
   const { step, nodes } = question
   if (step !== 'remove' || !hasRecords(parts, nodes)) return null
@@ -90,7 +94,7 @@ export const snapshotsMissing = (situation: Modelled): Judged | null => {
 }
 
 /** With a node down, the other nodes may be unable to restart. */
-const stepsBeforeRestarts = (situation: Modelled, restarted: readonly number[]): readonly Action[] => {
+const stepsBeforeRestarts = (situation: KnownSituation, restarted: readonly number[]): readonly Action[] => {
   const { parts, question } = situation
   const down = parts.configuration.nodes
     .map(({ id }) => nodeKey(id))
@@ -111,7 +115,7 @@ const stepsBeforeRestarts = (situation: Modelled, restarted: readonly number[]):
 }
 
 /** The nodes still have replicas, records or a vote, or can get them. */
-export const nodeStillUsed = (situation: Modelled): Judged | null => {
+export const nodeStillUsed = (situation: KnownSituation): RuleAnswer | null => {
   const { parts, question } = situation
   const { step, nodes } = question
   const blockers = step === 'remove' ? listRemains(parts, nodes) : []
@@ -127,7 +131,7 @@ export const nodeStillUsed = (situation: Modelled): Judged | null => {
   }
 }
 
-export const replicasUnread = ({ parts, question: { step, nodes } }: Modelled): Judged | null => {
+export const replicasUnread = ({ parts, question: { step, nodes } }: KnownSituation): RuleAnswer | null => {
   const unread = step === 'remove' ? findHoldings(parts, nodes).unread.length : 0
   if (unread === 0) return null
   return {
@@ -138,7 +142,7 @@ export const replicasUnread = ({ parts, question: { step, nodes } }: Modelled): 
   }
 }
 
-export const nothingLeftOnNode = (situation: Modelled): Judged | null => {
+export const nothingLeftOnNode = (situation: KnownSituation): RuleAnswer | null => {
   const { parts, question } = situation
   if (question.step !== 'remove') return null
   return {

@@ -11,7 +11,7 @@ import {
 import { expect, it } from 'vitest'
 import { answerFor, bannedBy, withoutResult } from '../../test/answers.ts'
 import { beforeUpgrade, withDelayedSends, withVersions } from '../../test/upgrades.ts'
-import type { Judged, Question } from '../question/question.ts'
+import type { RuleAnswer, Question } from '../question/question.ts'
 import { rules } from './rules.ts'
 import type { Asking } from '../question/situation.ts'
 
@@ -163,7 +163,7 @@ const clockBehind = () => clusterBuilder().set(facts.clock, { minAheadMs: -3_000
 
 type Row = readonly [
   rule: string,
-  answer: Judged['answer'],
+  answer: RuleAnswer['answer'],
   builder: ClusterBuilder,
   question: Question,
   asking?: Partial<Asking>,

@@ -12,10 +12,10 @@ import {
   refuseUnderBan,
   refuseUnknownStart,
 } from '../question/danger.ts'
-import { type Judged, noDetails, stepToAccept } from '../question/question.ts'
+import { type RuleAnswer, noDetails, stepToAccept } from '../question/question.ts'
 import { largestOutOfReach, nodeHidden, nodeOutOfReach } from './reach.ts'
 import * as removal from './removal.ts'
-import type { Modelled, NodeSituation } from '../question/situation.ts'
+import type { KnownSituation, NodeSituation } from '../question/situation.ts'
 import { judgeSnapshotsAhead } from './snapshots-ahead.ts'
 import * as steadiness from './steadiness.ts'
 import * as stopping from './stopping.ts'
@@ -23,7 +23,7 @@ import { judgeDelayedSends, judgeUnreadSends } from '../upgrade/delayed-sends.ts
 import { migrationTooLong } from '../upgrade/migration.ts'
 import { withUpgradeNotes } from '../upgrade/notes.ts'
 import { callsUnread, versionUnsupported } from '../upgrade/refusals.ts'
-import { writesInDoubt, writesRefused } from './writes.ts'
+import { judgeFailedWrites, writesRefused } from './writes.ts'
 import { othersTakeOver } from './yes.ts'
 import { recordsStuck } from './progress.ts'
 import { versionUnknown } from '../upgrade/path.ts'
@@ -32,7 +32,7 @@ import { findOutWhy } from './ways-out.ts'
 import { nodeWouldExit, withExitWarning } from './would-exit.ts'
 
 /** An answer with the name of the rule that gave it. */
-export interface Ruling extends Judged {
+export interface Ruling extends RuleAnswer {
   readonly rule: string
 }
 
@@ -69,7 +69,7 @@ export const applyRules = (situation: NodeSituation): Ruling => {
 }
 
 /** The steps of an answer that may be printed. */
-export const finishSteps = (judged: Judged, situation: NodeSituation): readonly Action[] => {
+export const finishSteps = (judged: RuleAnswer, situation: NodeSituation): readonly Action[] => {
   const { snapshot, lifecycle, question, restarts } = situation
   const leaving = question.step === 'remove' ? question.nodes : undefined
   if (leaving !== undefined && !isForbidden(restarts) && lifecycle.state === 'metadata-unavailable')
@@ -90,25 +90,25 @@ export const isRefusedWhateverDisks = (situation: NodeSituation): boolean => {
 interface NodeRule<Input> {
   readonly name: string
   /** The answer; null if the rule does not apply. */
-  readonly judge: (situation: Input) => Judged | null
+  readonly judge: (situation: Input) => RuleAnswer | null
 }
 
 /** Rules that need the components of the cluster. */
-const modelled = (own: readonly NodeRule<Modelled>[]): readonly NodeRule<NodeSituation>[] =>
+const withKnownCluster = (own: readonly NodeRule<KnownSituation>[]): readonly NodeRule<NodeSituation>[] =>
   own.map(({ name, judge }) => ({
     name,
     judge: (situation) => ('unread' in situation ? null : judge(situation)),
   }))
 
 /** Rules that only prevent a pause, which `--downtime` can accept. */
-const unlessPaused = (own: readonly NodeRule<Modelled>[]): readonly NodeRule<Modelled>[] =>
+const unlessPaused = (own: readonly NodeRule<KnownSituation>[]): readonly NodeRule<KnownSituation>[] =>
   own.map(({ name, judge }) => ({
     name,
     judge: (situation) => (isPauseAccepted(situation) ? null : judge(situation)),
   }))
 
 /** Rules that say yes. For a Kubernetes node without nodes of this cluster, that is their reason. */
-const namingFreeKubeNode = (own: readonly NodeRule<Modelled>[]): readonly NodeRule<Modelled>[] =>
+const namingFreeKubeNode = (own: readonly NodeRule<KnownSituation>[]): readonly NodeRule<KnownSituation>[] =>
   own.map(({ name, judge }) => ({
     name,
     judge: (situation) => {
@@ -119,7 +119,7 @@ const namingFreeKubeNode = (own: readonly NodeRule<Modelled>[]): readonly NodeRu
     },
   }))
 
-const metadataUnread = (situation: NodeSituation): Judged | null =>
+const metadataUnread = (situation: NodeSituation): RuleAnswer | null =>
   'unread' in situation
     ? {
         ...noDetails,
@@ -130,7 +130,7 @@ const metadataUnread = (situation: NodeSituation): Judged | null =>
     : null
 
 /** A node that is down can do no harm until it starts, and then only with the damage that the history would show. */
-const judgeGaps = (situation: Modelled): Judged | null => {
+const judgeGaps = (situation: KnownSituation): RuleAnswer | null => {
   const { step } = situation.question
   if (!situation.areDown) return refuseIfUnknown(situation)
   return step === 'stop' || step === 'remove' ? null : refuseUnknownStart(situation)
@@ -140,7 +140,7 @@ const judgeGaps = (situation: Modelled): Judged | null => {
 export const rules: readonly NodeRule<NodeSituation>[] = [
   { name: 'node-may-not-start-again', judge: refuseUnderBan },
   { name: 'metadata-unread', judge: metadataUnread },
-  ...modelled([
+  ...withKnownCluster([
     { name: 'version-unsupported', judge: versionUnsupported },
     { name: 'version-unknown', judge: versionUnknown },
     { name: 'migration-too-long', judge: migrationTooLong },
@@ -155,7 +155,7 @@ export const rules: readonly NodeRule<NodeSituation>[] = [
     ]),
     // After the components, because a lost quorum explains more.
     { name: 'metadata-store-silent', judge: stopping.metadataStoreSilent },
-    { name: 'metadata-writes-in-doubt', judge: writesInDoubt },
+    { name: 'metadata-writes-in-doubt', judge: judgeFailedWrites },
     ...unlessPaused([
       { name: 'node-hidden', judge: nodeHidden },
       { name: 'node-unread', judge: stopping.nodeUnread },

@@ -1,12 +1,12 @@
 import { agree, counted, facts, preflight, restatectl, valueOf } from '@restate-preflight/core'
 import { findAllSnapshotsAhead, findDownNodes, isActiveWorker, toAction } from '@restate-preflight/core/host'
 import { freezeReason } from '@restate-preflight/core/model'
-import { type Judged, noDetails } from '../question/question.ts'
-import type { Modelled } from '../question/situation.ts'
+import { type RuleAnswer, noDetails } from '../question/question.ts'
+import type { KnownSituation } from '../question/situation.ts'
 import { viewPauseMs } from './steadiness.ts'
 
 /** Restate replaces the replicas of a node that is away, and a new replica breaks if it starts from a snapshot that is ahead of its log. */
-export const judgeSnapshotsAhead = (situation: Modelled): Judged | null => {
+export const judgeSnapshotsAhead = (situation: KnownSituation): RuleAnswer | null => {
   const { snapshot, earlier, parts, question, areDown } = situation
   // Without the log servers, each new snapshot of a busy partition seems to be ahead.
   if (question.step === 'remove' || areDown || valueOf(snapshot, facts.logletTails) === undefined) return null
@@ -37,7 +37,7 @@ export const judgeSnapshotsAhead = (situation: Modelled): Judged | null => {
 }
 
 /** Whether a partition would lose a replica, and a worker without one is there to replace it. */
-const wouldMove = (partition: number, { parts, snapshot, question }: Modelled): boolean => {
+const wouldMove = (partition: number, { parts, snapshot, question }: KnownSituation): boolean => {
   const epoch = parts.epochs.get(String(partition))
   if (epoch == null || freezeReason(epoch.placementPolicy) !== null) return false
   const { replicaSet } = epoch.current

@@ -11,8 +11,8 @@ import { overdueViews } from '@restate-preflight/engine/parts'
 import { mayStopInOutage } from './calls.ts'
 import { outagesSoFar } from './progress.ts'
 import type { ClusterReading } from '../question/danger.ts'
-import { type Judged, noDetails } from '../question/question.ts'
-import type { Modelled } from '../question/situation.ts'
+import { type RuleAnswer, noDetails } from '../question/question.ts'
+import type { KnownSituation } from '../question/situation.ts'
 import { askAgain, findOutWhy } from './ways-out.ts'
 
 /** Admin nodes refresh their view every 1.5 s, so an earlier read would mostly show the same. */
@@ -25,7 +25,7 @@ const calmMs = 2_500
 const candidacyMs = 4_000
 
 /** Partitions have no leader, or have just got one. Stopping a node in the middle of an election can prolong it. */
-export const leadersChanging = (situation: Modelled): Judged | null => {
+export const leadersChanging = (situation: KnownSituation): RuleAnswer | null => {
   const changing = changingPartitions(situation).filter((id) => !isOnlyOn(id, situation))
   if (changing.length === 0 || mayStopInOutage(situation)) return null
   const partitions =
@@ -42,15 +42,15 @@ export const leadersChanging = (situation: Modelled): Judged | null => {
 }
 
 /** Whether some calls wait already. A handler that fails does not depend on the nodes. */
-export const isInOutage = (situation: Modelled): boolean =>
+export const isInOutage = (situation: KnownSituation): boolean =>
   outagesSoFar(situation).some(({ kind }) => kind !== 'handler') || changingPartitions(situation).length > 0
 
 /** The facts of one read are from different moments, so a yes needs a second read that agrees. */
-export const readOnce = (situation: Modelled): Judged | null =>
+export const readOnce = (situation: KnownSituation): RuleAnswer | null =>
   situation.earlier?.length === 0 ? notNow(situation, 'the cluster was read only once', 0) : null
 
 /** An admin node that waits for a node may be about to find it dead. */
-export const viewOverdue = (situation: Modelled): Judged | null => {
+export const viewOverdue = (situation: KnownSituation): RuleAnswer | null => {
   const { snapshot, parts, earlier, startedMs } = situation
   const [waiting] = earlier === null ? [] : overdueViews(snapshot, startedMs)
   return waiting === undefined
@@ -63,14 +63,14 @@ export const viewOverdue = (situation: Modelled): Judged | null => {
 }
 
 /** The last two reads differ in nodes, logs or replicas. */
-export const placementMoving = (situation: Modelled): Judged | null => {
+export const placementMoving = (situation: KnownSituation): RuleAnswer | null => {
   const before = situation.earlier?.at(-1)
   return before === undefined || placementIn(before) === placementIn(situation)
     ? null
     : notNow(situation, 'nodes, logs or replicas keep moving', 0)
 }
 
-const notNow = (situation: Modelled, because: string, recheckMs: number): Judged => ({
+const notNow = (situation: KnownSituation, because: string, recheckMs: number): RuleAnswer => ({
   ...noDetails,
   answer: 'not-now',
   because,
@@ -79,7 +79,7 @@ const notNow = (situation: Modelled, because: string, recheckMs: number): Judged
 })
 
 /** The partitions without a leader, with a successor in the metadata store, or with a new leader since an earlier read. */
-const changingPartitions = (situation: Modelled): readonly number[] => {
+const changingPartitions = (situation: KnownSituation): readonly number[] => {
   const { earlier, parts } = situation
   const { table, views, epochs } = parts
   const leaders = leadersOf(views, epochs)
@@ -102,7 +102,10 @@ const changingPartitions = (situation: Modelled): readonly number[] => {
  * Whether the node that the metadata store names no longer tries to lead. If it stops its replica before it has announced its epoch in the
  * log, the old leader continues, and the store keeps the wrong name until the next election (seen on 1.8.1).
  */
-const isClaimGivenUp = (partition: number, { parts: { views, epochs }, earlier }: Modelled): boolean => {
+const isClaimGivenUp = (
+  partition: number,
+  { parts: { views, epochs }, earlier }: KnownSituation,
+): boolean => {
   const { epoch, leader } = epochs.get(String(partition)) ?? {}
   const isOld = earlier?.some(
     ({ snapshot, agoMs }) =>
@@ -118,7 +121,7 @@ const isClaimGivenUp = (partition: number, { parts: { views, epochs }, earlier }
 }
 
 /** If all replicas of a partition stop, the components decide whether it starts again. */
-const isOnlyOn = (partition: number, { parts, question }: Modelled): boolean =>
+const isOnlyOn = (partition: number, { parts, question }: KnownSituation): boolean =>
   replicaSetOf(partition, parts)?.every((id) => question.nodes.has(id)) ?? false
 
 const replicaSetOf = (partition: number, { epochs }: ClusterParts): readonly number[] | undefined =>

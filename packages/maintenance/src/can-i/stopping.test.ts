@@ -8,13 +8,13 @@ import {
 import { describe, expect, it } from 'vitest'
 import { answerFor } from '../../test/answers.ts'
 import type { Step } from '../question/can-i-report.ts'
-import type { Judged } from '../question/question.ts'
+import type { RuleAnswer } from '../question/question.ts'
 import { largestWithinReach } from './reach.ts'
 
-const ask = (builder: ClusterBuilder, step: Step, nodes: readonly number[]): Judged =>
+const ask = (builder: ClusterBuilder, step: Step, nodes: readonly number[]): RuleAnswer =>
   answerFor(builder, { step, nodes: new Set(nodes) })
 
-const restart = (builder: ClusterBuilder, downtimeMs?: number, node = 2): Judged =>
+const restart = (builder: ClusterBuilder, downtimeMs?: number, node = 2): RuleAnswer =>
   answerFor(builder, { step: 'restart', nodes: new Set([node]), downtimeMs })
 
 describe('can-i stop', () => {

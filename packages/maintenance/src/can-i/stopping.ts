@@ -20,12 +20,12 @@ import { brokenBeside, listNodes, storeIsEmpty, toAction } from '@restate-prefli
 import type { Blocker } from '@restate-preflight/engine/parts'
 import { blockerOf } from './loss-text.ts'
 import { acceptPause, alreadyBroken } from './pause.ts'
-import { type Judged, noDetails } from '../question/question.ts'
-import type { Modelled } from '../question/situation.ts'
+import { type RuleAnswer, noDetails } from '../question/question.ts'
+import type { KnownSituation } from '../question/situation.ts'
 import { viewPauseMs } from './steadiness.ts'
 import { askAgain, findOutWhy, otherNodesDown, remediesIn, waysOut } from './ways-out.ts'
 
-export const onlyNode = (situation: Modelled): Judged | null => {
+export const onlyNode = (situation: KnownSituation): RuleAnswer | null => {
   const { parts, question } = situation
   const [only, ...more] = parts.configuration.nodes
   if (only === undefined || more.length > 0 || !question.nodes.has(only.id)) return null
@@ -47,11 +47,11 @@ export const onlyNode = (situation: Modelled): Judged | null => {
 }
 
 /** Something would stop even if all other nodes that run were ready. */
-export const componentStops = (situation: Modelled): Judged | null =>
+export const componentStops = (situation: KnownSituation): RuleAnswer | null =>
   situation.effect.answer === 'no' ? { ...withLosses(situation), nextSteps: waysOut(situation) } : null
 
 /** No node can read the metadata store, whether it runs on the nodes or not. */
-export const metadataStoreSilent = ({ parts, lifecycle, question }: Modelled): Judged | null => {
+export const metadataStoreSilent = ({ parts, lifecycle, question }: KnownSituation): RuleAnswer | null => {
   const isRunning = [...question.nodes].some((id) => !isSilent(lifecycle.nodes.get(nodeKey(id))?.state))
   if (lifecycle.state !== 'metadata-unavailable' || !isRunning) return null
   const isEmpty = lifecycle.outages.some(({ problem }) => problem === storeIsEmpty)
@@ -74,7 +74,7 @@ export const metadataStoreSilent = ({ parts, lifecycle, question }: Modelled): J
 }
 
 /** Something would stop unless a node works whose state could not be read. */
-export const nodeUnread = (situation: Modelled): Judged | null => {
+export const nodeUnread = (situation: KnownSituation): RuleAnswer | null => {
   const { effect, parts } = situation
   if (effect.answer !== 'unknown') return null
   const [first] = effect.dependsOn
@@ -83,7 +83,7 @@ export const nodeUnread = (situation: Modelled): Judged | null => {
 }
 
 /** The step needs a replica that keeps failing to start, so waiting does not help. */
-export const replicaCrashing = (situation: Modelled): Judged | null => {
+export const replicaCrashing = (situation: KnownSituation): RuleAnswer | null => {
   const { effect, parts, snapshot, question } = situation
   const needed = new Set(
     effect.blockers.flatMap(({ subsystem, ids }) => (subsystem === 'partitions' ? ids : [])),
@@ -104,7 +104,7 @@ export const replicaCrashing = (situation: Modelled): Judged | null => {
 }
 
 /** Something would stop unless a node first finishes starting, catches up, or stores again. */
-export const nodeNotReady = (situation: Modelled): Judged | null => {
+export const nodeNotReady = (situation: KnownSituation): RuleAnswer | null => {
   const { effect, parts } = situation
   if (effect.answer !== 'not-now') return null
   const isOnlyReplicas = effect.dependsOn.every(({ subsystem }) => subsystem === 'partitions')
@@ -117,7 +117,7 @@ export const nodeNotReady = (situation: Modelled): Judged | null => {
 }
 
 /** Under load, it takes two views to see that a replica keeps up. Undefined if all replicas are ready. */
-export const recheckForReplicas = ({ components }: Modelled): number | undefined =>
+export const recheckForReplicas = ({ components }: KnownSituation): number | undefined =>
   components.some(
     ({ subsystem, nodes }) => subsystem === 'partitions' && [...nodes.values()].includes('arriving'),
   )
@@ -125,7 +125,7 @@ export const recheckForReplicas = ({ components }: Modelled): number | undefined
     : undefined
 
 /** A broken connection between other nodes does no harm while these nodes run, but the cluster would then need both of its ends. */
-export const connectionBroken = (situation: Modelled): Judged | null => {
+export const connectionBroken = (situation: KnownSituation): RuleAnswer | null => {
   const { parts, components, question } = situation
   const broken = brokenConnections(parts)
   const ends = broken.find((pair) => !pair.some((id) => question.nodes.has(id)))
@@ -148,7 +148,7 @@ export const connectionBroken = (situation: Modelled): Judged | null => {
 }
 
 /** Partitions would have to start on workers that first ask a snapshot repository. */
-export const repositoryNeeded = (situation: Modelled): Judged | null => {
+export const repositoryNeeded = (situation: KnownSituation): RuleAnswer | null => {
   const { answer, blockers } = situation.withoutRepository.effect
   if (answer === 'yes') return null
   const ids = blockers.flatMap((loss) => loss.ids)
@@ -163,11 +163,11 @@ export const repositoryNeeded = (situation: Modelled): Judged | null => {
 }
 
 /** What is known not to work already, and does not use the nodes. */
-export const alreadyBrokenIn = ({ components, question }: Modelled): readonly Blocker[] =>
+export const alreadyBrokenIn = ({ components, question }: KnownSituation): readonly Blocker[] =>
   brokenBeside(components, question.nodes).map((loss) => blockerOf(loss, 'now'))
 
 /** The answer of the components, with what would stop. */
-const withLosses = (situation: Modelled): Judged => {
+const withLosses = (situation: KnownSituation): RuleAnswer => {
   const { answer, blockers: losses } = situation.effect
   const blockers = losses.map((loss) => blockerOf(loss, answer === 'unknown' ? 'might' : 'would'))
   const down = otherNodesDown(situation)

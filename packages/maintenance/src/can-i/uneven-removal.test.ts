@@ -5,11 +5,11 @@ import { describe, expect, it } from 'vitest'
 import { answerFor, applyRule } from '../../test/answers.ts'
 import { changeNodes, freezeElection, replicate, setChains, storedOn } from '../../test/changes.ts'
 import { fiveNodes } from '../../test/five-nodes.ts'
-import type { Judged, Question } from '../question/question.ts'
+import type { RuleAnswer, Question } from '../question/question.ts'
 import { finishSteps } from './rules.ts'
 
 const remove = (...nodes: readonly number[]): Question => ({ step: 'remove', nodes: new Set(nodes) })
-const listCommands = (judged: Judged | null) => judged?.nextSteps.map(({ command }) => command)
+const listCommands = (judged: RuleAnswer | null) => judged?.nextSteps.map(({ command }) => command)
 
 const drained = { storageState: 'read-only', workerState: 'draining' } as const
 /** N4 has no replicas, because there are only two partitions. */

@@ -2,9 +2,9 @@ import { facts } from '@restate-preflight/core'
 import { clusterBuilder, type ClusterBuilder, seeingDead } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { answerFor } from '../../test/answers.ts'
-import type { Judged } from '../question/question.ts'
+import type { RuleAnswer } from '../question/question.ts'
 
-const askToStop = (builder: ClusterBuilder, node: number): Judged =>
+const askToStop = (builder: ClusterBuilder, node: number): RuleAnswer =>
   answerFor(builder, { step: 'stop', nodes: new Set([node]) })
 
 describe('the way out if a node cannot stop', () => {

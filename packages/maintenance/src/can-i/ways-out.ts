@@ -13,10 +13,10 @@ import { toAction } from '@restate-preflight/core/host'
 import { isMetadataMember } from '@restate-preflight/core/model'
 import { acceptPause } from './pause.ts'
 import { sameQuestion } from '../question/question.ts'
-import type { Modelled } from '../question/situation.ts'
+import type { KnownSituation } from '../question/situation.ts'
 
 /** What to do if something would stop: repair another node, stop fewer nodes, or add what the cluster lacks. */
-export const waysOut = (situation: Modelled): readonly Action[] => {
+export const waysOut = (situation: KnownSituation): readonly Action[] => {
   const { effect, question } = situation
   const down = otherNodesDown(situation)
   if (down.length > 0) return [askAgain(situation, `Bring ${list(down)} back, then ask again:`)]
@@ -33,20 +33,20 @@ export const waysOut = (situation: Modelled): readonly Action[] => {
 }
 
 /** The remedies for these losses. Several losses can have the same one. */
-export const remediesIn = ({ parts }: Modelled, losses: readonly Loss[]): readonly Action[] => {
+export const remediesIn = ({ parts }: KnownSituation, losses: readonly Loss[]): readonly Action[] => {
   const byText = new Map(losses.flatMap((loss) => remediesFor(parts, loss)).map((step) => [step.text, step]))
   return [...byText.values()]
 }
 
 export const askAgain = (
-  { parts, question }: Modelled,
+  { parts, question }: KnownSituation,
   text = 'Ask again in a moment, or wait until the answer is yes:',
 ): Action => toAction({ text, command: sameQuestion(parts.configuration, question, '--wait', '5m') })
 
 export const findOutWhy = (text: string): Action => toAction({ text, command: preflight('status') })
 
 /** The other nodes that are down or count as down, formatted as `n1 (N2)`. */
-export const otherNodesDown = ({ parts, lifecycle, question }: Modelled): readonly string[] =>
+export const otherNodesDown = ({ parts, lifecycle, question }: KnownSituation): readonly string[] =>
   parts.configuration.nodes
     .map(({ id }) => id)
     .filter((id) => !question.nodes.has(id))
@@ -55,7 +55,7 @@ export const otherNodesDown = ({ parts, lifecycle, question }: Modelled): readon
     .sort(compareText)
 
 /** Null unless another node runs, but does not do its part. */
-const repairOfRunningNode = ({ parts, lifecycle, question }: Modelled): Action | null => {
+const repairOfRunningNode = ({ parts, lifecycle, question }: KnownSituation): Action | null => {
   const { configuration, nameOf } = parts
   const isOther = (id: number) => !question.nodes.has(id)
   const cutOff = configuration.nodes

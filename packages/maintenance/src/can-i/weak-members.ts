@@ -6,11 +6,11 @@
 import { type Action, agree, nodeKey, preflight, without } from '@restate-preflight/core'
 import { findNeededSlowNode, findNeededStuckMember, slownessText } from '@restate-preflight/core/helpers'
 import { listNodes, quorumsWithoutSlow, toAction } from '@restate-preflight/core/host'
-import { type Judged, noDetails } from '../question/question.ts'
-import type { Modelled } from '../question/situation.ts'
+import { type RuleAnswer, noDetails } from '../question/question.ts'
+import type { KnownSituation } from '../question/situation.ts'
 
 /** The quorum of the store would need a member that applies no entries. */
-export const memberStuck = ({ parts, effect }: Modelled): Judged | null => {
+export const memberStuck = ({ parts, effect }: KnownSituation): RuleAnswer | null => {
   const stuck = findNeededStuckMember(parts, effect)
   if (stuck === null) return null
   const name = parts.nameOf(stuck)
@@ -26,7 +26,7 @@ export const memberStuck = ({ parts, effect }: Modelled): Judged | null => {
 }
 
 /** A quorum of the store or of a log would need a slow member. Slow members can always stop, so this never blocks every node. */
-export const memberSlow = ({ parts, components, question }: Modelled): Judged | null => {
+export const memberSlow = ({ parts, components, question }: KnownSituation): RuleAnswer | null => {
   const slow = findNeededSlowNode(parts, components, question.nodes)
   if (slow === null) return null
   const { id, slowness, blockers } = slow
@@ -46,7 +46,7 @@ export const memberSlow = ({ parts, components, question }: Modelled): Judged | 
 }
 
 /** For a yes: the disks that writes will wait for, and that are not known to be quick. */
-export const noteUnmeasuredDisks = ({ parts, components, question }: Modelled): readonly string[] =>
+export const noteUnmeasuredDisks = ({ parts, components, question }: KnownSituation): readonly string[] =>
   Object.entries(whyUnmeasured).flatMap(([kind, why]) => {
     const keys = new Set(
       parts.members?.flatMap((one) => (one.unmeasuredDisk === kind && one.state !== 'down' ? one.node : [])),

@@ -1,17 +1,17 @@
 import { nodeKey } from '@restate-preflight/core'
 import { isSilent } from '@restate-preflight/core/helpers'
 import { admitLogServers } from '@restate-preflight/core/host'
-import { type Judged, noDetails } from '../question/question.ts'
-import type { Modelled } from '../question/situation.ts'
+import { type RuleAnswer, noDetails } from '../question/question.ts'
+import type { KnownSituation } from '../question/situation.ts'
 
 /** No to a step that includes the start of a node that would exit. */
-export const nodeWouldExit = (situation: Modelled): Judged | null => {
+export const nodeWouldExit = (situation: KnownSituation): RuleAnswer | null => {
   const { step } = situation.question
   return step === 'restart' || step === 'upgrade' ? refuseStart(situation) : null
 }
 
 /** The cluster works without such a node, and a refusal to stop it would block drains. So that yes only gets a warning. */
-export const withExitWarning = (yes: Judged, situation: Modelled): Judged => {
+export const withExitWarning = (yes: RuleAnswer, situation: KnownSituation): RuleAnswer => {
   const refusal = situation.question.step === 'stop' ? refuseStart(situation) : null
   if (refusal === null) return yes
   return {
@@ -23,7 +23,7 @@ export const withExitWarning = (yes: Judged, situation: Modelled): Judged => {
 }
 
 /** A log server refuses to start in these states (`crates/log-server/src/service.rs`). */
-const refuseStart = ({ parts, lifecycle, question }: Modelled): Judged | null => {
+const refuseStart = ({ parts, lifecycle, question }: KnownSituation): RuleAnswer | null => {
   const exiting = parts.configuration.nodes.filter(
     ({ id, roles, storageState }) =>
       question.nodes.has(id) &&

@@ -5,14 +5,14 @@
 
 import { facts, hasExternalMetadataStore, preflight, valueOf } from '@restate-preflight/core'
 import { factOf, toAction } from '@restate-preflight/core/host'
-import { isInDoubt } from '@restate-preflight/engine/parts'
+import { needsRecheck } from '@restate-preflight/engine/parts'
 import { compared, progressPauseMs } from './progress.ts'
-import { type Judged, noDetails } from '../question/question.ts'
-import type { Modelled } from '../question/situation.ts'
+import { type RuleAnswer, noDetails } from '../question/question.ts'
+import type { KnownSituation } from '../question/situation.ts'
 import { askAgain } from './ways-out.ts'
 
 /** The writes of the nodes fail. No pause can be accepted, because a node that stops cannot start again. */
-export const writesRefused = (situation: Modelled): Judged | null => {
+export const writesRefused = (situation: KnownSituation): RuleAnswer | null => {
   if (situation.areDown || valueOf(compared(situation), facts.metadataWrites)?.state !== 'refused')
     return null
   const reason = 'the metadata store refuses writes'
@@ -32,10 +32,10 @@ export const writesRefused = (situation: Modelled): Judged | null => {
 }
 
 /** Writes have failed, and the reads so far do not show whether they still do. A recording has only one read. */
-export const writesInDoubt = (situation: Modelled): Judged | null => {
+export const judgeFailedWrites = (situation: KnownSituation): RuleAnswer | null => {
   const writes = factOf(compared(situation), facts.metadataWrites)
   if (situation.areDown || situation.earlier === null) return null
-  if (writes.status === 'collected' || !isInDoubt(writes.error)) return null
+  if (writes.status === 'collected' || !needsRecheck(writes.error)) return null
   return {
     ...noDetails,
     answer: 'not-now',
@@ -46,7 +46,7 @@ export const writesInDoubt = (situation: Modelled): Judged | null => {
 }
 
 /** What a yes knows about an external metadata store; null for Restate's own. */
-export const externalStoreNote = (situation: Modelled): string | null => {
+export const externalStoreNote = (situation: KnownSituation): string | null => {
   if (!hasExternalMetadataStore(situation.parts.configuration)) return null
   if ((valueOf(situation.snapshot, facts.storeHealth)?.healthy ?? 0) > 0)
     return 'The metadata is stored outside of the cluster, and etcd reports that it is healthy.'

@@ -10,8 +10,8 @@ import {
 import { listNodes, runningNodes, toleranceOf } from '@restate-preflight/core/host'
 import { callsNotTried, hangingCalls } from './calls.ts'
 import { stuckRecords } from './progress.ts'
-import { type Judged, noDetails } from '../question/question.ts'
-import type { Modelled } from '../question/situation.ts'
+import { type RuleAnswer, noDetails } from '../question/question.ts'
+import type { KnownSituation } from '../question/situation.ts'
 import { isInOutage } from './steadiness.ts'
 import { alreadyBrokenIn, recheckForReplicas } from './stopping.ts'
 import { slowMigration } from '../upgrade/migration.ts'
@@ -20,7 +20,7 @@ import { noteUnmeasuredDisks } from './weak-members.ts'
 import { externalStoreNote } from './writes.ts'
 
 /** Yes, with what the step means for callers and for the next step. */
-export const othersTakeOver = (situation: Modelled): Judged => {
+export const othersTakeOver = (situation: KnownSituation): RuleAnswer => {
   const { question } = situation
   const alreadyBroken = [
     ...alreadyBrokenIn(situation),
@@ -43,7 +43,7 @@ export const othersTakeOver = (situation: Modelled): Judged => {
 const maxNamed = 5
 
 /** Claims no more than was seen. */
-const claimFor = (situation: Modelled, isBroken: boolean): string => {
+const claimFor = (situation: KnownSituation, isBroken: boolean): string => {
   const { parts, components, areDown } = situation
   const { nodes } = situation.question
   if (nodes.size === 0) return 'no node was named'
@@ -58,7 +58,7 @@ const claimFor = (situation: Modelled, isBroken: boolean): string => {
     : `logs and partitions stay available on ${others}`
 }
 
-const consequences = (situation: Modelled): readonly string[] => {
+const consequences = (situation: KnownSituation): readonly string[] => {
   const { parts, withoutRepository } = situation
   const { nodes } = situation.question
   const moving = [...(leadersOf(parts.views, parts.epochs)?.values() ?? [])].filter(
@@ -78,7 +78,7 @@ const consequences = (situation: Modelled): readonly string[] => {
   ].filter((note) => note !== null)
 }
 
-const leadersMove = (situation: Modelled, count: number): string => {
+const leadersMove = (situation: KnownSituation, count: number): string => {
   const moving = `${counted(count, 'partition')} ${agree(count, 'moves', 'move')} to another leader`
   const migration = slowMigration(situation)
   const time = isUnjudged(situation.question) ? '' : ' (about 5 s)'
@@ -88,7 +88,7 @@ const leadersMove = (situation: Modelled, count: number): string => {
 }
 
 /** Without trim points, only partitions with another replica count as safe. */
-const startedElsewhere = ({ parts, question }: Modelled): string | null => {
+const startedElsewhere = ({ parts, question }: KnownSituation): string | null => {
   const { blockers } = without(componentsOf({ ...parts, trimPoints: new Map() }), question.nodes)
   const ids = blockers.flatMap((loss) => (loss.kind === 'no-replica' ? loss.ids : []))
   if (ids.length === 0) return null

@@ -4,16 +4,16 @@ import { exitCodes, reportSchemaVersion } from '@restate-preflight/engine'
 import { type Asked, askCluster, type AskInput } from '../can-i/ask.ts'
 import type { PlanReport } from './plan-report.ts'
 import { customCheckRefuses, judgeNodeStep } from '../can-i/custom-checks.ts'
-import { type Judged, type Question, unlessAccepted } from '../question/question.ts'
+import { type RuleAnswer, type Question, unlessAccepted } from '../question/question.ts'
 import { finishSteps } from '../can-i/rules.ts'
 import { refuseIfUnknown, refuseUnderBan } from '../question/danger.ts'
-import type { Modelled } from '../question/situation.ts'
+import type { KnownSituation } from '../question/situation.ts'
 import { nodeWouldExit } from '../can-i/would-exit.ts'
 import { type PlannedNode, planQuestion, restartOrder } from './rolling-plan.ts'
 import { judgeDelayedSends, judgeUnreadSends } from '../upgrade/delayed-sends.ts'
 import { migrationTooLong } from '../upgrade/migration.ts'
 import { changeNotes, upgradeNotes } from '../upgrade/notes.ts'
-import { isLeftFor } from '../upgrade/path.ts'
+import { stillNeedsRestart } from '../upgrade/path.ts'
 import { versionUnsupported } from '../upgrade/refusals.ts'
 import { waysToRun } from '../can-i/ways-to-run.ts'
 
@@ -93,7 +93,7 @@ const buildPlanReport = (asked: Asked, { tool, checks }: PlanInput): PlanReport 
 }
 
 /** Also a later node, which would stop the plan halfway. */
-const exitingNode = (situation: Modelled): Judged | null => {
+const exitingNode = (situation: KnownSituation): RuleAnswer | null => {
   const { snapshot, question } = situation
   const nodes = new Set(nodesLeft(snapshot, question.to).map(({ plainId }) => plainId))
   return unlessAccepted(nodeWouldExit({ ...situation, question: { ...question, nodes } }), question)
@@ -103,7 +103,7 @@ const exitingNode = (situation: Modelled): Judged | null => {
 const forbiddenNode = (
   checks: PlanInput['checks'],
   { snapshot, question }: Asked['situation'],
-): Judged | null => {
+): RuleAnswer | null => {
   const refusals = nodesLeft(snapshot, question.to)
     .flatMap((node) => judgeNodeStep(checks, snapshot, planQuestion(node, question))?.refusals ?? [])
     .filter(({ answer, consequence }) => answer === 'no' && question.accepted?.includes(consequence) !== true)
@@ -112,5 +112,5 @@ const forbiddenNode = (
 
 const nodesLeft = (snapshot: Snapshot, to: string | undefined): readonly PlannedNode[] => {
   const parts = partsOf(snapshot, lifecycleOf(snapshot))
-  return 'unread' in parts ? [] : restartOrder(parts).filter(({ version }) => isLeftFor(to, version))
+  return 'unread' in parts ? [] : restartOrder(parts).filter(({ version }) => stillNeedsRestart(to, version))
 }

@@ -17,7 +17,7 @@ import {
   whyNotReady,
 } from './node-return.ts'
 import { type PlannedNode, planQuestion, restartOrder } from './rolling-plan.ts'
-import { isBuildOf, isLeftFor } from '../upgrade/path.ts'
+import { isBuildOf, stillNeedsRestart } from '../upgrade/path.ts'
 
 /** What happens during a rolling restart, for people who watch it. */
 export type RollEvent =
@@ -135,7 +135,7 @@ const progressIn = (
   const done = earlier.filter(
     (id) => to === undefined || isBuildOf(nodes.find((node) => node.id === id)?.version, to),
   )
-  const left = nodes.filter(({ id, version }) => !done.includes(id) && isLeftFor(to, version))
+  const left = nodes.filter(({ id, version }) => !done.includes(id) && stillNeedsRestart(to, version))
   const unfinished = nodes.find(
     ({ id, version }) => id === begun && to !== undefined && isBuildOf(version, to) && !done.includes(id),
   )

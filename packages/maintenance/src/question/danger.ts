@@ -11,7 +11,7 @@ import {
   type RestartEvidence,
   type RestartGap,
 } from '@restate-preflight/engine/parts'
-import { type Judged, noDetails, type Question } from './question.ts'
+import { type RuleAnswer, noDetails, type Question } from './question.ts'
 
 /** A snapshot with the state of the cluster, and what the checks that can forbid stopping any node have found. */
 export interface ClusterReading {
@@ -32,15 +32,15 @@ interface Answered extends ClusterReading {
 }
 
 /** The answer to every question while nodes that stop may not start again, or lose data that only they have; otherwise null. */
-export const refuseUnderBan = ({ restarts, snapshot }: Answered): Judged | null =>
+export const refuseUnderBan = ({ restarts, snapshot }: Answered): RuleAnswer | null =>
   isForbidden(restarts) ? describeBan(restarts.ban, snapshot) : null
 
 /** The answer instead of yes while a ban may have been missed; otherwise null. */
-export const refuseIfUnknown = ({ restarts }: Answered): Judged | null =>
+export const refuseIfUnknown = ({ restarts }: Answered): RuleAnswer | null =>
   restarts.answer === 'unknown' ? describeGap(restarts.gaps[0]) : null
 
 /** The same for a node that is down. */
-export const refuseUnknownStart = ({ restarts }: Answered): Judged | null =>
+export const refuseUnknownStart = ({ restarts }: Answered): RuleAnswer | null =>
   restarts.isStartUnknown ? describeGap(findHistoryGap(restarts)) : null
 
 /** A note for each refusal that `--accept` has overridden. */
@@ -57,7 +57,7 @@ export const noteAcceptedRestarts = (answered: Answered): readonly string[] => {
 const findHistoryGap = ({ gaps }: RestartAnswer): RestartGap | undefined =>
   gaps.find(({ cause }) => cause === 'history')
 
-const describeBan = (ban: RestartBan, snapshot: Snapshot): Judged => {
+const describeBan = (ban: RestartBan, snapshot: Snapshot): RuleAnswer => {
   const { summary, actions, targets } = ban.finding
   const consequences = ban.checks.map(nameBanToAccept)
   const caution = cautionFor(snapshot, ban.finding)
@@ -79,7 +79,7 @@ const describeBan = (ban: RestartBan, snapshot: Snapshot): Judged => {
   }
 }
 
-const describeGap = (gap: RestartGap | undefined): Judged | null => {
+const describeGap = (gap: RestartGap | undefined): RuleAnswer | null => {
   if (gap === undefined) return null
   if (gap.cause === 'history')
     return {

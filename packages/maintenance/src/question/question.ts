@@ -45,7 +45,7 @@ export const flagsOf = ({ to, downtimeMs, accepted = [] }: Question): readonly s
 ]
 
 /** The answer of a rule. */
-export interface Judged extends Pick<
+export interface RuleAnswer extends Pick<
   CanIReport,
   | 'answer'
   | 'because'
@@ -65,16 +65,17 @@ export interface Judged extends Pick<
 }
 
 /** How to override a refusal, if that is possible. */
-export const stepToAccept = ({ consequences }: Judged, { accepted = [] }: Question): readonly Action[] =>
+export const stepToAccept = ({ consequences }: RuleAnswer, { accepted = [] }: Question): readonly Action[] =>
   consequences === undefined
     ? []
     : [{ text: `To go ahead anyway, add --accept ${[...new Set([...accepted, ...consequences])].join()}` }]
 
 /** Null if the operator has accepted the consequences of this refusal. */
 export const unlessAccepted = (
-  refusal: Judged | null,
+  refusal: RuleAnswer | null,
   { accepted = [] }: Pick<Question, 'accepted'>,
-): Judged | null => (refusal?.consequences?.every((one) => accepted.includes(one)) === true ? null : refusal)
+): RuleAnswer | null =>
+  refusal?.consequences?.every((one) => accepted.includes(one)) === true ? null : refusal
 
 /** An answer without details. */
 export const noDetails = {

@@ -41,10 +41,10 @@ interface Answered extends Asking {
 }
 
 /** Everything that the rules of `can-i` may look at. */
-export type NodeSituation = Modelled | (Answered & { readonly unread: ErrorRecord })
+export type NodeSituation = KnownSituation | (Answered & { readonly unread: ErrorRecord })
 
 /** A question about a cluster whose metadata could be read. */
-export interface Modelled extends Answered {
+export interface KnownSituation extends Answered {
   readonly parts: ClusterParts
   readonly components: readonly Component[]
   /** What would stop without the nodes. */

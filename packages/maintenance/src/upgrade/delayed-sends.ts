@@ -7,7 +7,7 @@ import {
   type Release,
   toAction,
 } from '@restate-preflight/core/host'
-import { type Judged, noDetails, sameQuestion } from '../question/question.ts'
+import { type RuleAnswer, noDetails, sameQuestion } from '../question/question.ts'
 import { whyUncounted } from './ended-calls.ts'
 import { hasMigrated } from './migration.ts'
 import { releasesAhead, type VersionSituation } from './path.ts'
@@ -16,7 +16,7 @@ import { releasesAhead, type VersionSituation } from './path.ts'
 export const acceptsDelayedSends = 'delayed-sends'
 
 /** The cluster has recently had delayed sends, and one of them during the migration can crash a partition. */
-export const judgeDelayedSends = ({ snapshot, question }: VersionSituation): Judged | null => {
+export const judgeDelayedSends = ({ snapshot, question }: VersionSituation): RuleAnswer | null => {
   const { to, accepted } = question
   if (to === undefined || !mayCrash(snapshot, to)) return null
   const senders = valueOf(snapshot, delayedSends) ?? []
@@ -42,7 +42,7 @@ export const judgeDelayedSends = ({ snapshot, question }: VersionSituation): Jud
 }
 
 /** It could not be read whether there are delayed sends. The guard asks about a stop, and has its own advice. */
-export const judgeUnreadSends = ({ parts, snapshot, question }: VersionSituation): Judged | null => {
+export const judgeUnreadSends = ({ parts, snapshot, question }: VersionSituation): RuleAnswer | null => {
   const { step, to, accepted } = question
   const because = step === 'upgrade' && to !== undefined ? whySendsUnread(snapshot, to, accepted) : null
   if (because === null) return null

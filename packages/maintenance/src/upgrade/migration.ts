@@ -9,8 +9,8 @@ import {
   toAction,
 } from '@restate-preflight/core/host'
 import type { NodesConfiguration } from '@restate-preflight/core/model'
-import { type Judged, noDetails, sameQuestion } from '../question/question.ts'
-import type { Modelled } from '../question/situation.ts'
+import { type RuleAnswer, noDetails, sameQuestion } from '../question/question.ts'
+import type { KnownSituation } from '../question/situation.ts'
 import { whyUncounted } from './ended-calls.ts'
 import { releasesAhead } from './path.ts'
 
@@ -29,7 +29,7 @@ export const migrationAhead = (configuration: NodesConfiguration, to: string): A
  * The migration that can make a change of leaders take noticeably longer; null if there is none. During an upgrade, this concerns any stop,
  * because a node with the new version can take over.
  */
-export const slowMigration = (situation: Modelled): Ahead | null => {
+export const slowMigration = (situation: KnownSituation): Ahead | null => {
   const { parts, question } = situation
   const migration = [question.to, versionsInUse(parts.configuration)[0]?.version]
     .map((to) => (to === undefined ? null : migrationAhead(parts.configuration, to)))
@@ -40,7 +40,7 @@ export const slowMigration = (situation: Modelled): Ahead | null => {
 }
 
 /** How many calls the upgrade migrates, and how long partitions pause for it. */
-export const migrationNotes = (situation: Modelled, to: string): readonly string[] => {
+export const migrationNotes = (situation: KnownSituation, to: string): readonly string[] => {
   const migration = migrationAhead(situation.parts.configuration, to)
   if (migration === null) return []
   const { minor, msPer100000Calls, manyCalls, shortcut } = migration
@@ -62,7 +62,7 @@ export const migrationNotes = (situation: Modelled, to: string): readonly string
 }
 
 /** The migration would take longer than the pause that `--downtime` accepts. */
-export const migrationTooLong = (situation: Modelled): Judged | null => {
+export const migrationTooLong = (situation: KnownSituation): RuleAnswer | null => {
   const { parts, question } = situation
   const { step, to, downtimeMs } = question
   const migration = step === 'upgrade' && to !== undefined ? slowMigration(situation) : null
@@ -93,7 +93,7 @@ export const migrationTooLong = (situation: Modelled): Judged | null => {
 const noticeableMs = 1_000
 
 /** For the partition with most calls; null if they were not counted. */
-const estimateMs = ({ snapshot }: Modelled, { msPer100000Calls }: Migration): number | null => {
+const estimateMs = ({ snapshot }: KnownSituation, { msPer100000Calls }: Migration): number | null => {
   const largest = valueOf(snapshot, storedCalls)?.unmigrated.largest
   return largest === undefined ? null : (largest / 100_000) * msPer100000Calls
 }
@@ -101,7 +101,7 @@ const estimateMs = ({ snapshot }: Modelled, { msPer100000Calls }: Migration): nu
 const estimateText = (ms: number): string => (ms < noticeableMs ? 'under 1 s' : `about ${elapsed(ms)}`)
 
 /** Whether these views show that all partitions have run a migration. */
-export const hasMigrated = (views: Modelled['parts']['views'], { feature }: Migration): boolean => {
+export const hasMigrated = (views: KnownSituation['parts']['views'], { feature }: Migration): boolean => {
   const replicas = [...views.values()].flatMap(({ nodes }) =>
     nodes.flatMap((node) => (node.state === 'alive' ? node.partitions : [])),
   )

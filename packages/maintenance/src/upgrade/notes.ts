@@ -1,14 +1,14 @@
 import { findLastKnown } from '@restate-preflight/core/host'
-import type { Judged, Question } from '../question/question.ts'
-import type { Modelled } from '../question/situation.ts'
+import type { RuleAnswer, Question } from '../question/question.ts'
+import type { KnownSituation } from '../question/situation.ts'
 import { migrationNotes } from './migration.ts'
 import { releasesAhead } from './path.ts'
 import { settingNotes } from './settings.ts'
 
 /** A rule whose yes also says what the new version does, and what could not be judged. */
 export const withUpgradeNotes =
-  (rule: (situation: Modelled) => Judged | null) =>
-  (situation: Modelled): Judged | null => {
+  (rule: (situation: KnownSituation) => RuleAnswer | null) =>
+  (situation: KnownSituation): RuleAnswer | null => {
     const judged = rule(situation)
     const { step, to } = situation.question
     if (judged === null || step !== 'upgrade') return judged
@@ -26,7 +26,7 @@ export const isUnjudged = ({ step, to }: Question): boolean =>
   step === 'upgrade' && (to === undefined || findLastKnown(to) !== null)
 
 /** What to know before a node is upgraded to this version. */
-export const upgradeNotes = (situation: Modelled, to: string): readonly string[] => {
+export const upgradeNotes = (situation: KnownSituation, to: string): readonly string[] => {
   const ahead = releasesAhead(situation.parts.configuration, to)
   const known = findLastKnown(to)
   return [
@@ -42,7 +42,7 @@ export const upgradeNotes = (situation: Modelled, to: string): readonly string[]
 }
 
 /** What callers, scripts and dashboards may notice after the upgrade. */
-export const changeNotes = ({ parts }: Modelled, to: string): readonly string[] =>
+export const changeNotes = ({ parts }: KnownSituation, to: string): readonly string[] =>
   releasesAhead(parts.configuration, to).flatMap(({ version, changes = [] }) =>
     changes.map((change) => `New in ${version}: ${change}`),
   )

@@ -10,14 +10,14 @@ import { isBefore, minorOf, releasesOfMinor } from '@restate-preflight/core/help
 import { type Release, releasesBetween, splitHotfix, toAction } from '@restate-preflight/core/host'
 import type { NodesConfiguration, RegisteredNode } from '@restate-preflight/core/model'
 import { parse } from 'semver'
-import { type Judged, noDetails } from '../question/question.ts'
-import type { Modelled } from '../question/situation.ts'
+import { type RuleAnswer, noDetails } from '../question/question.ts'
+import type { KnownSituation } from '../question/situation.ts'
 
 /** Why an upgrade is refused, and the way out. */
-export type UpgradeRefusal = Pick<Judged, 'because' | 'nextSteps'>
+export type UpgradeRefusal = Pick<RuleAnswer, 'because' | 'nextSteps'>
 
 /** What the rules about versions judge. */
-export type VersionSituation = Pick<Modelled, 'parts' | 'snapshot' | 'question'>
+export type VersionSituation = Pick<KnownSituation, 'parts' | 'snapshot' | 'question'>
 
 /** Whether a text is a version such as `1.8.1`. */
 export const isVersion = (text: string): boolean => parse(text) !== null
@@ -27,7 +27,7 @@ export const isBuildOf = (version: string | null | undefined, to: string): boole
   version === to || version?.startsWith(`${to}+`) === true
 
 /** Whether a node with this version is part of an upgrade to `to`. All nodes are part of a restart. */
-export const isLeftFor = (to: string | undefined, version: string | null): boolean =>
+export const stillNeedsRestart = (to: string | undefined, version: string | null): boolean =>
   to === undefined || (!isBuildOf(version, to) && !isNewer(version, to))
 
 /** The rows of the table of versions that the oldest node passes on its way to this version. */
@@ -54,7 +54,7 @@ const downgradeRefusal = (
   const [newest] = newer
   if (newest === undefined) return null
   const isCatchingUp = configuration.nodes.some(
-    ({ binaryVersion }) => isLeftFor(to, binaryVersion) && !canReach(binaryVersion, newest.version),
+    ({ binaryVersion }) => stillNeedsRestart(to, binaryVersion) && !canReach(binaryVersion, newest.version),
   )
   const nodes = newer.flatMap((own) => own.nodes).filter(({ id }) => !isCatchingUp || asked.has(id))
   if (nodes.length === 0) return null
@@ -86,14 +86,14 @@ const downgradeRefusal = (
 
 const gapRefusal = ({ configuration, nameOf }: ClusterParts, to: string): UpgradeRefusal | null => {
   const nodes = configuration.nodes.filter(
-    ({ binaryVersion }) => isLeftFor(to, binaryVersion) && !canReach(binaryVersion, to),
+    ({ binaryVersion }) => stillNeedsRestart(to, binaryVersion) && !canReach(binaryVersion, to),
   )
   if (nodes.length === 0) return null
   const oldest = oldestOf(nodes)
   const silent = nodes.filter(({ binaryVersion }) => binaryVersion === null).map(({ id }) => nameOf(id))
   const who =
     oldest === null
-      ? `${list(silent)} ${agree(silent.length, 'runs', 'run')} a version before ${unreported}`
+      ? `${list(silent)} ${agree(silent.length, 'runs', 'run')} a version before ${firstReportingVersion}`
       : describeVersions(versionsInUse({ ...configuration, nodes }), nameOf)
   const why =
     oldest !== null && minorOf(oldest, 1) === minorOf(to)
@@ -114,17 +114,17 @@ const gapRefusal = ({ configuration, nameOf }: ClusterParts, to: string): Upgrad
 }
 
 /** Nodes report their version since this one. */
-const unreported = '1.6'
+const firstReportingVersion = '1.6'
 
 const upgradeByHand = {
-  text: `Find the version with \`restate-server --version\`. Up to ${unreported}, install one minor version after the other, as the release notes of Restate describe.`,
+  text: `Find the version with \`restate-server --version\`. Up to ${firstReportingVersion}, install one minor version after the other, as the release notes of Restate describe.`,
 }
 
 /** A node that does not report its version may be more than one minor version behind, and would then not start. */
 export const versionUnknown = ({
   parts: { configuration, nameOf },
   question,
-}: VersionSituation): Judged | null => {
+}: VersionSituation): RuleAnswer | null => {
   const names = configuration.nodes.flatMap(({ id, binaryVersion }) =>
     binaryVersion === null ? nameOf(id) : [],
   )
@@ -132,7 +132,7 @@ export const versionUnknown = ({
   return {
     ...noDetails,
     answer: 'unknown',
-    because: `${list(names)} ${agree(names.length, 'runs', 'run')} a version before ${unreported}, which is too old to judge`,
+    because: `${list(names)} ${agree(names.length, 'runs', 'run')} a version before ${firstReportingVersion}, which is too old to judge`,
     nextSteps: [upgradeByHand],
   }
 }
@@ -140,14 +140,15 @@ export const versionUnknown = ({
 /** Restate does not start on data that is more than one minor version older. Source: `crates/types/src/cluster_marker.rs`. */
 const canReach = (from: string | null, to: string): boolean =>
   from === null
-    ? isBefore(to, minorOf(unreported, 1))
+    ? isBefore(to, minorOf(firstReportingVersion, 1))
     : minorOf(from) === minorOf(to) || (minorOf(from, 1) === minorOf(to) && !isBefore(from, requiredFor(to)))
 
 const requiredFor = (to: string): string => releasesOfMinor(to)[0]?.reachedFrom ?? `${minorOf(to, -1)}.0`
 
 /** The version to install next: of the next minor version, or of the same one if that cannot be reached yet. */
 const nextAfter = (from: string | null): string => {
-  const minor = from === null ? unreported : minorOf(from, canReach(from, minorOf(from, 1)) ? 1 : 0)
+  const minor =
+    from === null ? firstReportingVersion : minorOf(from, canReach(from, minorOf(from, 1)) ? 1 : 0)
   const known = releasesOfMinor(minor)
   return (known.findLast(({ isTested }) => isTested) ?? known.at(-1))?.version ?? `${minor}.0`
 }

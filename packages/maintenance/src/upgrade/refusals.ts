@@ -1,12 +1,12 @@
 import { agree, counted, facts, list, preflight, type Snapshot, valueOf } from '@restate-preflight/core'
 import { changeCalls, rejectedDeployments, selectionOf } from '@restate-preflight/core/helpers'
 import { countOf, storedCalls, toAction } from '@restate-preflight/core/host'
-import { type Judged, noDetails, sameQuestion } from '../question/question.ts'
+import { type RuleAnswer, noDetails, sameQuestion } from '../question/question.ts'
 import { endedProtocol, findUnreadCalls } from './ended-calls.ts'
 import { pathRefusal, type UpgradeRefusal, type VersionSituation } from './path.ts'
 
 /** Null if nothing that was read forbids the new version. */
-export const versionUnsupported = (situation: VersionSituation): Judged | null => {
+export const versionUnsupported = (situation: VersionSituation): RuleAnswer | null => {
   const { parts, snapshot, question } = situation
   const { to, nodes } = question
   if (to === undefined) return null
@@ -28,7 +28,7 @@ export const versionUnsupported = (situation: VersionSituation): Judged | null =
 }
 
 /** The new version ends certain calls for good, and it could not be read whether there are any. */
-export const callsUnread = ({ parts, snapshot, question }: VersionSituation): Judged | null => {
+export const callsUnread = ({ parts, snapshot, question }: VersionSituation): RuleAnswer | null => {
   const { step, to } = question
   if (step !== 'upgrade' || to === undefined) return null
   const unread = findUnreadCalls(snapshot, to)

@@ -1,10 +1,10 @@
 import { counted, facts, list, nodeKey, valueOf } from '@restate-preflight/core'
 import { isBefore } from '@restate-preflight/core/helpers'
 import { listNodes, type Release, type SettingChange } from '@restate-preflight/core/host'
-import type { Modelled } from '../question/situation.ts'
+import type { KnownSituation } from '../question/situation.ts'
 
 /** The settings of the older nodes that lose their effect or change their meaning with a version, and what to use instead. */
-export const settingNotes = (situation: Modelled, release: Release): readonly string[] => {
+export const settingNotes = (situation: KnownSituation, release: Release): readonly string[] => {
   const { parts, snapshot } = situation
   const changes = (release.settings ?? []).filter(({ kind }) => kind !== 'new-default')
   if (changes.length === 0) return []
@@ -53,7 +53,7 @@ const changeText = (change: SettingChange): string => {
 
 /** Only leaders run calls, and they are spread evenly over the workers. */
 const perNodeNotes = (
-  situation: Modelled,
+  situation: KnownSituation,
   nodes: readonly Node[],
   { name, before, after }: Exclude<SettingChange, { kind: 'dropped' }>,
   minor: string,
@@ -72,5 +72,5 @@ const perNodeNotes = (
   })
 }
 
-const namesOf = ({ parts }: Modelled, nodes: readonly Node[]): string =>
+const namesOf = ({ parts }: KnownSituation, nodes: readonly Node[]): string =>
   listNodes(new Set(nodes.map(({ id }) => id)), parts.nameOf)

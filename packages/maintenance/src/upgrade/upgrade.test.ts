@@ -7,7 +7,7 @@ import { answerFor, applyRule } from '../../test/answers.ts'
 import { changeNodes } from '../../test/changes.ts'
 import { beforeUpgrade, withVersions } from '../../test/upgrades.ts'
 import type { Question } from '../question/question.ts'
-import { isLeftFor } from './path.ts'
+import { stillNeedsRestart } from './path.ts'
 import { withStoredCalls } from './with-stored-calls.ts'
 
 const ask = (builder: ClusterBuilder, to: string | undefined, more: Partial<Question> = {}) =>
@@ -82,8 +82,10 @@ describe('the way to a version', () => {
 
   it('is complete on a node with a hotfix of the version, unless that hotfix is wanted', () => {
     const versions = ['1.7.3+hotfix.1', '1.7.4-rc.1', '1.7.4', '1.7.4+hotfix.1']
-    expect(versions.filter((version) => isLeftFor('1.7.4', version))).toEqual(versions.slice(0, 2))
-    expect(versions.filter((version) => isLeftFor('1.7.4+hotfix.1', version))).toEqual(versions.slice(0, 3))
+    expect(versions.filter((version) => stillNeedsRestart('1.7.4', version))).toEqual(versions.slice(0, 2))
+    expect(versions.filter((version) => stillNeedsRestart('1.7.4+hotfix.1', version))).toEqual(
+      versions.slice(0, 3),
+    )
   })
 
   it('stays open for the nodes that a forbidden upgrade has left behind', () => {
@@ -91,7 +93,9 @@ describe('the way to a version', () => {
     expect(commandsOf(begun, '1.8.1')).toEqual(['restate-preflight plan upgrade --to 1.7.12'])
     expect(ask(begun, '1.7.12').answer).toBe('yes')
     expect(ask(begun, '1.7.12', { nodes: new Set([3]) }).answer).toBe('no')
-    expect(['1.7.2', '1.7.12', '1.8.1'].filter((version) => isLeftFor('1.7.12', version))).toEqual(['1.7.2'])
+    expect(['1.7.2', '1.7.12', '1.8.1'].filter((version) => stillNeedsRestart('1.7.12', version))).toEqual([
+      '1.7.2',
+    ])
   })
 
   it.each([

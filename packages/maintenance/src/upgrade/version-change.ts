@@ -2,7 +2,7 @@ import { facts, type Snapshot } from '@restate-preflight/core'
 import { lifecycleOf, partsOf } from '@restate-preflight/core/host'
 import type { SnapshotSource } from '@restate-preflight/engine'
 import { everyRunReads, fullRequest } from '@restate-preflight/engine/parts'
-import type { Judged, Question } from '../question/question.ts'
+import type { RuleAnswer, Question } from '../question/question.ts'
 import { judgeDelayedSends, judgeUnreadSends } from './delayed-sends.ts'
 import { versionUnknown } from './path.ts'
 import { callsUnread, versionUnsupported } from './refusals.ts'
@@ -20,7 +20,7 @@ interface VersionChange extends Pick<Question, 'nodes'> {
 /** The refusal of the rules of `can-i upgrade` that are about versions, whatever the state of the nodes; null if they have none. */
 export const judgeVersionChange = async (
   change: VersionChange,
-): Promise<Pick<Judged, 'answer' | 'because' | 'nextSteps'> | null> => {
+): Promise<Pick<RuleAnswer, 'answer' | 'because' | 'nextSteps'> | null> => {
   const { source, signal, nodes, to } = change
   const question = { step: 'upgrade', nodes, to } as const
   const snapshot = source.live

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import type { Finding } from '@restate-preflight/core'
 import { isAboutServices, isCustomCheck, neededFacts } from '@restate-preflight/core/host'
 import { type PlannedCheck, runChecks, type RunInput } from '@restate-preflight/engine'
-import { guardsAmong } from '@restate-preflight/engine/parts'
+import { keepBanChecks } from '@restate-preflight/engine/parts'
 
 interface FaultSearch extends Pick<RunInput, 'source' | 'history' | 'signal'> {
   readonly checks: readonly PlannedCheck[]
@@ -15,9 +15,9 @@ export const findNodeFault = async ({
   tool,
   ...input
 }: FaultSearch): Promise<Finding | undefined> => {
-  // The advice to start a node depends on the guards, whatever they cost.
-  const guards = guardsAmong(checks)
-  const planned = checks.filter((one) => guards.includes(one) || isQuick(one))
+  // The advice to start a node depends on the checks that can forbid restarts, whatever they cost.
+  const banChecks = keepBanChecks(checks)
+  const planned = checks.filter((one) => banChecks.includes(one) || isQuick(one))
   const { report } = await runChecks({
     ...input,
     plan: { planned, left: [] },

@@ -27,7 +27,7 @@ export const lateGroups = (groups: readonly CallGroup[], releaseSeconds: number)
 }
 
 /** Whether more calls could change the verdict on a sample. `unsampled` are the open calls that it lacks. */
-export const isInDoubt = (
+export const needsMoreCalls = (
   groups: readonly CallGroup[],
   unsampled: readonly CallGroup[],
   releaseSeconds: number,

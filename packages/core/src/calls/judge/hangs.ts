@@ -11,12 +11,12 @@ import { countOf, countOlder, hasSucceeded, isOpen } from './series.ts'
 import { hasRisen, type Share } from './shares.ts'
 import { thresholds } from './thresholds.ts'
 
-type Judged = HandlerCalls & CallVerdict
+type CallsWithVerdict = HandlerCalls & CallVerdict
 
 const { lateFactor, longWaitSeconds, outageCalls, quickestCalls } = thresholds
 
 /** The calls that have stood for far longer than their handler needs, and those of an incident that a release has ended. */
-export const findHangs = (judged: Judged): readonly CallGroup[] => {
+export const findHangs = (judged: CallsWithVerdict): readonly CallGroup[] => {
   const { groups, results, limits, releaseSeconds, kind } = judged
   const late = groups.filter((group) => !limits.isOff && results.get(group) === 'late')
   // Some calls wait for a person if long waits have ended.
@@ -45,7 +45,7 @@ export const findHangs = (judged: Judged): readonly CallGroup[] => {
 /** The rule and the message for these hanging calls. */
 export const nameHangs = (
   hanging: readonly CallGroup[],
-  { releaseSeconds }: Judged,
+  { releaseSeconds }: CallsWithVerdict,
 ): 'hanging' | 'left-hanging' => (startedAgo(...hanging).newest > releaseSeconds ? 'left-hanging' : 'hanging')
 
 /** Hanging calls that a command can select. */
@@ -64,7 +64,7 @@ export interface SelectedHangs {
  */
 export const selectHangs = (
   hanging: readonly CallGroup[],
-  judged: Judged & { readonly stored: ReadonlyMap<CallGroup, CallGroup | undefined> },
+  judged: CallsWithVerdict & { readonly stored: ReadonlyMap<CallGroup, CallGroup | undefined> },
 ): SelectedHangs | undefined => {
   const hasStarted = (group: CallGroup): boolean => isOpen(group) && !isQueued(group)
   const older = hanging.filter((group) => isQueued(group) || changedAgo(group).newest >= hangSeconds(judged))
@@ -82,7 +82,7 @@ export const selectHangs = (
 }
 
 /** One or two long successes may be hanging calls that a person has rescued. */
-const hangSeconds = ({ groups, lateSeconds }: Judged): number => {
+const hangSeconds = ({ groups, lateSeconds }: CallsWithVerdict): number => {
   let left: number = outageCalls
   const longest = groups
     .filter(isUndisturbed)
@@ -106,7 +106,7 @@ const isQueued = ({ state }: CallGroup): boolean => state.startsWith('behind') |
 /** The calls of earlier releases, if far more calls hung at their time than at any other. This needs no successes from before them. */
 const leftByIncidents = (
   hanging: readonly CallGroup[],
-  { groups, releaseSeconds, limits }: Judged,
+  { groups, releaseSeconds, limits }: CallsWithVerdict,
 ): readonly CallGroup[] => {
   const shareBetween = (oldest: number, newest: number): Share => {
     const count = (own: readonly CallGroup[]): number =>

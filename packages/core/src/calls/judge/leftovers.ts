@@ -11,7 +11,7 @@ import { type CallVerdict, judgeCalls } from './judge.ts'
 import { countOf, countOlder, hasSucceeded, isOpen } from './series.ts'
 import { thresholds } from './thresholds.ts'
 
-type Judged = HandlerCalls & CallVerdict
+type CallsWithVerdict = HandlerCalls & CallVerdict
 
 /** The calls that arrived before a release. */
 interface Queue {
@@ -24,14 +24,14 @@ interface Queue {
 }
 
 /** Whether a queue from before the release is being worked off. `all` has the calls of the handler on all deployments, with their real times. */
-export const worksOffQueue = (all: readonly CallGroup[], judged: Judged): boolean => {
+export const worksOffQueue = (all: readonly CallGroup[], judged: CallsWithVerdict): boolean => {
   const queue = findQueue(all, judged)
   const isLong = queue.served.length > 0 && countOf(queue.waiting) >= judged.limits.calls
   if (!isLong || isMerelySlow(queue)) return false
   return isServedNow(queue, judged) || isRestShrinking(all, queue, judged)
 }
 
-const findQueue = (all: readonly CallGroup[], { releaseSeconds, lateSeconds }: Judged): Queue => {
+const findQueue = (all: readonly CallGroup[], { releaseSeconds, lateSeconds }: CallsWithVerdict): Queue => {
   const isBeforeRelease = (secondsAgo: number): boolean => secondsAgo > releaseSeconds
   const hadEnded = (group: CallGroup): boolean => !isOpen(group) && isBeforeRelease(changedAgo(group).newest)
   const earlier = all.filter((group) => isBeforeRelease(startedAgo(group).newest))
@@ -49,7 +49,10 @@ const isMerelySlow = ({ waiting, served, ended }: Queue): boolean => {
 }
 
 /** Whether the time since the last served call is an ordinary pause, given the pace since the release. */
-const isServedNow = ({ served }: Queue, { releaseSeconds, lateSeconds, limits }: Judged): boolean => {
+const isServedNow = (
+  { served }: Queue,
+  { releaseSeconds, lateSeconds, limits }: CallsWithVerdict,
+): boolean => {
   const idleSeconds = changedAgo(...served).newest
   const workedSeconds = releaseSeconds - idleSeconds
   const pauseSeconds = Math.min((thresholds.lateFactor * workedSeconds) / countOf(served), lateSeconds)
@@ -60,7 +63,7 @@ const isServedNow = ({ served }: Queue, { releaseSeconds, lateSeconds, limits }:
 const isRestShrinking = (
   all: readonly CallGroup[],
   { served }: Queue,
-  { releaseSeconds }: Judged,
+  { releaseSeconds }: CallsWithVerdict,
 ): boolean => {
   const workedSeconds = releaseSeconds - changedAgo(...served).newest
   const isInTime = releaseSeconds < thresholds.ordinaryFactor * workedSeconds

@@ -12,12 +12,12 @@ const judgedFacts = [
   facts.outageLimits,
 ]
 
-interface Judged {
+interface CachedVerdicts {
   readonly inputs: readonly unknown[]
   readonly verdicts: readonly HandlerVerdict[]
 }
 
-const byInvocations = new WeakMap<object, Judged>()
+const byInvocations = new WeakMap<object, CachedVerdicts>()
 
 /** The verdicts on the latest deployments. A run copies its snapshot to add other facts, and these copies share one judgement. */
 export const verdictsIn = (snapshot: Snapshot): readonly HandlerVerdict[] => {

@@ -8,7 +8,7 @@ import {
   afterRecheck,
   confirmedChecks,
   type Confirming,
-  doubtsIn,
+  countUndecided,
   dueAt,
   startConfirming,
 } from './rechecks.ts'
@@ -58,6 +58,6 @@ export const recheckRead = (
     kind: 'read',
     request: recheckRequest(state.snapshot, due, afterMs),
     atMs,
-    progress: { pending: due.length + doubtsIn(state), ms: Math.max(atMs - nowMs, 0) },
+    progress: { pending: due.length + countUndecided(state), ms: Math.max(atMs - nowMs, 0) },
   }
 }

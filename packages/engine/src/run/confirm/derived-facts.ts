@@ -7,7 +7,7 @@
 import { clusterSubject, type FactDefinition, facts, type Snapshot } from '@restate-preflight/core'
 import { withFacts } from '@restate-preflight/core/host'
 import { brokenLogLinksIn } from '../log-links/broken-log-links.ts'
-import { isInDoubt, type OtherSnapshot } from './doubt.ts'
+import { needsRecheck, type OtherSnapshot } from './undecided.ts'
 import { metadataWritesIn } from './metadata-writes.ts'
 import { stuckAfterMs, stuckLeadersIn } from './stuck-leaders.ts'
 
@@ -39,10 +39,10 @@ export const withDerivedFacts = (
 }
 
 /** The derived facts of a snapshot that only a further read can decide. */
-export const factsInDoubt = (snapshot: Snapshot): readonly FactDefinition<unknown>[] =>
+export const listFactsToRecheck = (snapshot: Snapshot): readonly FactDefinition<unknown>[] =>
   derivedFacts.filter(({ id }) =>
     Object.values(snapshot.facts[id] ?? {}).some(
-      (fact) => fact.status === 'unavailable' && isInDoubt(fact.error),
+      (fact) => fact.status === 'unavailable' && needsRecheck(fact.error),
     ),
   )
 

@@ -7,9 +7,9 @@
 import { type Fact, facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { collectedAt, factOf } from '@restate-preflight/core/host'
 import type { MetadataWrites, WritesOfNode } from '@restate-preflight/core/model'
-import { inDoubt, type OtherSnapshot } from './doubt.ts'
+import { askForRecheck, type OtherSnapshot } from './undecided.ts'
 
-/** Derives `facts.metadataWrites`. It is in doubt while a node that has had failures has recently tried to write. */
+/** Derives `facts.metadataWrites`. It is undecided while a node that has had failures has recently tried to write. */
 export const metadataWritesIn = (
   snapshot: Snapshot,
   others: readonly OtherSnapshot[],
@@ -27,7 +27,7 @@ export const metadataWritesIn = (
     if (other.isConclusive) return result(withoutSuccess(reads.toSorted(oldestFirst)))
   }
   return own.value.some(({ failed, isRecent }) => failed > 0 && isRecent)
-    ? inDoubt(snapshot, 'writes to the metadata store have failed, and may still fail')
+    ? askForRecheck(snapshot, 'writes to the metadata store have failed, and may still fail')
     : result({ state: 'not-seen' })
 }
 

@@ -3,10 +3,10 @@ import type { ConfirmMode, FailOn } from '@restate-preflight/core/host'
 import { silentNodes } from '../sightings.ts'
 import { severityOf } from '../../judge/judged-check.ts'
 import { fails } from '../../report/verdict.ts'
-import { factsInDoubt } from './derived-facts.ts'
+import { listFactsToRecheck } from './derived-facts.ts'
 import {
   type Confirming,
-  doubtsIn,
+  countUndecided,
   dueAt,
   earlyMs,
   pendingIn,
@@ -42,8 +42,8 @@ export const failingIn = (
  * metadata writes are re-checked in every mode, because one read never shows them, and a healthy cluster rarely has recent ones.
  */
 const recheckForLeaders = (confirming: Confirming, { mode }: ConfirmPolicy): number | null => {
-  const isWanted = mode !== 'off' || factsInDoubt(confirming.snapshot).includes(facts.metadataWrites)
-  return isWanted && doubtsIn(confirming) > 0 ? (timesLeft(confirming)[0] ?? null) : null
+  const isWanted = mode !== 'off' || listFactsToRecheck(confirming.snapshot).includes(facts.metadataWrites)
+  return isWanted && countUndecided(confirming) > 0 ? (timesLeft(confirming)[0] ?? null) : null
 }
 
 /** When to re-check the findings that have not lasted their time; null if there are none, or if they cannot change the result. */
@@ -87,7 +87,7 @@ const quickRecheck = (confirming: Confirming, { mode }: ConfirmPolicy): number |
 /** The reasons for a re-check, in the order in which a run and `can-i` try them. */
 export const recheckRules = [
   // Also if the gate has failed, because the report names the partitions that execute no calls.
-  { name: 'leader-in-doubt', afterMs: recheckForLeaders },
+  { name: 'leader-undecided', afterMs: recheckForLeaders },
   { name: 'finding-too-young', afterMs: recheckForFindings },
   // Drops momentary findings from a report that fails for another reason.
   { name: 'quick-recheck', afterMs: quickRecheck },

@@ -11,7 +11,7 @@ import { withoutExplained } from '../../judge/explained.ts'
 import { draftsIn, type FoundDraft, judgeSnapshot, type JudgedPlan } from '../../judge/judge.ts'
 import { type JudgedCheck, severityOf } from '../../judge/judged-check.ts'
 import { withDerivedFacts } from './derived-facts.ts'
-import { isInDoubt } from './doubt.ts'
+import { needsRecheck } from './undecided.ts'
 import { isSameFinding } from './same-finding.ts'
 import { stuckAfterMs } from './stuck-leaders.ts'
 import { withUnreadAsBefore } from './unread-again.ts'
@@ -51,7 +51,7 @@ export const startConfirming = (
   const times = new Set(
     findings.flatMap(({ state, planned }) => (state === 'pending' ? planned.check.settleMs : [])),
   )
-  if (doubtsIn({ judged }) > 0) times.add(stuckAfterMs)
+  if (countUndecided({ judged }) > 0) times.add(stuckAfterMs)
   if ([...times].some((ms) => ms > earlyMs)) times.add(earlyMs)
   return { snapshot, judged, findings, schedule: [...times].sort((a, b) => a - b), rechecks: [] }
 }
@@ -78,7 +78,7 @@ export const afterRecheck = (before: Confirming, recheck: Recheck): Confirming =
       : finding
   })
   const after = { ...before, findings, rechecks: [...before.rechecks, { snapshot, afterMs }] }
-  return doubtsIn(after) === 0 ? after : withDoubtsResolved(after, afterMs)
+  return countUndecided(after) === 0 ? after : judgeUndecidedAgain(after, afterMs)
 }
 
 /** The findings that are still there. One that only shows an outage is among them while no other explains it. */
@@ -102,8 +102,8 @@ export const timesLeft = ({ schedule, rechecks }: Confirming): readonly number[]
   schedule.filter((afterMs) => rechecks.every((recheck) => recheck.afterMs < afterMs))
 
 /** The number of outcomes that are unknown until a later read shows whether a leader or a log server is stuck or busy. */
-export const doubtsIn = ({ judged }: Pick<Confirming, 'judged'>): number =>
-  judged.reduce((count, { judgements }) => count + judgements.filter(isDoubtful).length, 0)
+export const countUndecided = ({ judged }: Pick<Confirming, 'judged'>): number =>
+  judged.reduce((count, { judgements }) => count + judgements.filter(isUndecided).length, 0)
 
 /** The results with the confirmation of each finding. A finding that could not be re-checked is unconfirmed, and counts. */
 export const confirmedChecks = ({ judged, findings }: Confirming): readonly JudgedCheck[] => {
@@ -162,20 +162,20 @@ const compare = (
   return later.drafts.some((candidate) => isSameFinding(check, draft, candidate)) ? 'there' : 'gone'
 }
 
-/** Derives facts from the re-checks, and judges again what was in doubt. */
-const withDoubtsResolved = (before: Confirming, ageMs: number): Confirming => {
+/** Derives facts from the re-checks, and judges again what was undecided. */
+const judgeUndecidedAgain = (before: Confirming, ageMs: number): Confirming => {
   const others = before.rechecks
     .filter((recheck) => isRefreshed(before.snapshot, recheck.snapshot))
     .map((recheck) => ({ snapshot: recheck.snapshot, isConclusive: recheck.afterMs >= stuckAfterMs }))
   const plan = before.judged
-    .filter(({ judgements }) => judgements.some(isDoubtful))
+    .filter(({ judgements }) => judgements.some(isUndecided))
     .map(({ planned }) => planned)
   const snapshot = withDerivedFacts(before.snapshot, others, neededFacts(plan.map(({ check }) => check)))
   const again = outcomesOf(plan, snapshot)
   const judged = before.judged.map((each) => ({
     ...each,
     judgements: each.judgements.map((judgement) => {
-      const outcome = isDoubtful(judgement)
+      const outcome = isUndecided(judgement)
         ? again.get(each.planned)?.get(keyOf(judgement.target))
         : undefined
       return outcome === undefined ? judgement : { ...judgement, outcome }
@@ -186,8 +186,8 @@ const withDoubtsResolved = (before: Confirming, ageMs: number): Confirming => {
   return { ...before, snapshot, judged, findings }
 }
 
-const isDoubtful = ({ outcome }: { readonly outcome: Outcome }): boolean =>
-  outcome.kind === 'unknown' && isInDoubt(outcome.error)
+const isUndecided = ({ outcome }: { readonly outcome: Outcome }): boolean =>
+  outcome.kind === 'unknown' && needsRecheck(outcome.error)
 
 /** Whether an admin node has asked the nodes for their state in between. The views differ by some milliseconds even if it has not. */
 const isRefreshed = (first: Snapshot, later: Snapshot): boolean =>

@@ -6,12 +6,12 @@
 import { type Fact, facts, type Snapshot, valueOf, valuesOf } from '@restate-preflight/core'
 import { newestView } from '@restate-preflight/core/helpers'
 import { collectedAt, progressOf, waitingLeaders } from '@restate-preflight/core/host'
-import { inDoubt, type OtherSnapshot } from './doubt.ts'
+import { askForRecheck, type OtherSnapshot } from './undecided.ts'
 
 /** Admin nodes poll every 1.5 s. A leader that works applies something within four polls. */
 export const stuckAfterMs = 6_000
 
-/** Derives `facts.stuckLeaders` by partition. It is in doubt for partitions whose leader may still be either stuck or busy. */
+/** Derives `facts.stuckLeaders` by partition. It is undecided for partitions whose leader may still be either stuck or busy. */
 export const stuckLeadersIn = (
   snapshot: Snapshot,
   others: readonly OtherSnapshot[],
@@ -33,7 +33,11 @@ export const stuckLeadersIn = (
     const unmoved = unmovedByPartition.get(partition) ?? []
     if (unmoved.length === 0) return none
     if (comparable.some(({ isConclusive }) => isConclusive)) return collected(unmoved.map(({ node }) => node))
-    return inDoubt(snapshot, `the leader of partition ${partition} may be stuck or busy`, String(partition))
+    return askForRecheck(
+      snapshot,
+      `the leader of partition ${partition} may be stuck or busy`,
+      String(partition),
+    )
   }
   const partitions = valueOf(snapshot, facts.partitionTable)?.partitions ?? []
   return Object.fromEntries(partitions.map(({ id }) => [id, factFor(id)]))

@@ -1,13 +1,13 @@
 /**
  * On a cluster with traffic, most re-checks only show that a leader was busy or that a view was about to be refreshed. A brief read tries
- * to show this sooner, and without probes. It only counts if it leaves no doubt. Otherwise, the whole re-check follows at its time.
+ * to show this sooner, and without probes. It only counts if it leaves nothing undecided. Otherwise, the whole re-check follows at its time.
  * @packageDocumentation
  */
 
 import { facts } from '@restate-preflight/core'
 import type { NextRead } from '../../drive/decide.ts'
-import { factsInDoubt } from '../confirm/derived-facts.ts'
-import { doubtsIn, lastRefreshMs, pendingIn } from '../confirm/rechecks.ts'
+import { listFactsToRecheck } from '../confirm/derived-facts.ts'
+import { countUndecided, lastRefreshMs, pendingIn } from '../confirm/rechecks.ts'
 import { briefRequest } from './requests.ts'
 import type { RunSituation } from './situation.ts'
 
@@ -24,17 +24,17 @@ export const briefReadBefore = (
 ): Pick<NextRead<never>, 'request' | 'atMs'> | null => {
   const { snapshot, briefReads } = situation
   const isOver = briefReads !== undefined && (briefReads.hasChanged || briefReads.count >= maxReads)
-  if (isOver || !isOnlyInDoubt(situation)) return null
+  if (isOver || !onlyAwaitsRecheck(situation)) return null
   const request = briefRequest(snapshot)
   const againAtMs = briefReads && briefReads.endedMs + pauseMs
-  if (doubtsIn(situation) === 0) return { request, atMs: againAtMs ?? nowMs }
+  if (countUndecided(situation) === 0) return { request, atMs: againAtMs ?? nowMs }
   const atMs = Math.max(nowMs, againAtMs ?? (lastRefreshMs(snapshot) ?? nowMs) + refreshedAfterMs)
   return atMs < Date.parse(snapshot.endedAt) + afterMs ? { request, atMs } : null
 }
 
 /** Findings and failed writes need their whole time. A change that a re-check has shown may only be in its probes. */
-const isOnlyInDoubt = (situation: RunSituation): boolean =>
+const onlyAwaitsRecheck = (situation: RunSituation): boolean =>
   situation.lifecycle.state === 'serving' &&
   !situation.changes.hasNewFailure &&
   pendingIn(situation).length === 0 &&
-  !factsInDoubt(situation.snapshot).includes(facts.metadataWrites)
+  !listFactsToRecheck(situation.snapshot).includes(facts.metadataWrites)

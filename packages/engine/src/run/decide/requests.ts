@@ -5,7 +5,7 @@
 
 import { type FactDefinition, facts, type Snapshot, valueOf, valuesOf } from '@restate-preflight/core'
 import { neededFacts, originOf, wellKnownKeys } from '@restate-preflight/core/host'
-import { factsInDoubt } from '../confirm/derived-facts.ts'
+import { listFactsToRecheck } from '../confirm/derived-facts.ts'
 import type { ReadRequest } from '../../drive/timeline.ts'
 import type { FoundDraft } from '../../judge/judge.ts'
 import { silentNodes } from '../sightings.ts'
@@ -30,7 +30,7 @@ export const pollRequest = (needs: Needs, before: Snapshot): ReadRequest =>
 export const recheckRequest = (first: Snapshot, due: readonly FoundDraft[], afterMs: number): ReadRequest => {
   const withoutEpochs = !due.some(restsOnEpochs)
   const checks = new Set(due.map(({ planned }) => planned.check))
-  const compared = factsInDoubt(first).flatMap(({ id }) => originOf(id).compares ?? [])
+  const compared = listFactsToRecheck(first).flatMap(({ id }) => originOf(id).compares ?? [])
   const used = neededFacts([...checks])
   const counters = restsOnKafkaCounters(first, used) ? [facts.metrics] : []
   const calls = due.some(explainsHandler) ? [facts.outcomes] : []
@@ -40,7 +40,7 @@ export const recheckRequest = (first: Snapshot, due: readonly FoundDraft[], afte
   return { ...fullRequest(needs, silentNodes(first, afterMs)), withoutEpochs, recheckAfterMs: afterMs }
 }
 
-/** Only the nodes, with what the facts in doubt compare. However late it is, it cannot show that something is stuck. */
+/** Only the nodes, with what the undecided facts compare. However late it is, it cannot show that something is stuck. */
 export const briefRequest = (first: Snapshot): ReadRequest => {
   const request = recheckRequest(first, [], 0)
   return { ...request, needs: request.needs.difference(new Set([facts.probes.id])), isBrief: true }

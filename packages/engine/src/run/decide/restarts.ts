@@ -79,7 +79,9 @@ export const showsLoop = (glimpses: Glimpses): boolean =>
 /** What a run waits for to tell a loop from a single restart: the nodes that have just started, and have started often or stopped since. */
 export const awaitedRestarts = (glimpses: Glimpses, snapshot: Snapshot): readonly string[] => {
   if (showsLoop(glimpses)) return []
-  const inDoubt = nodesIn(snapshot, glimpses).filter(({ address }) => isInDoubt(glimpses.get(address) ?? []))
+  const inDoubt = nodesIn(snapshot, glimpses).filter(({ address }) =>
+    isUndecided(glimpses.get(address) ?? []),
+  )
   return inDoubt.map(({ key }) => `${nodeNames(snapshot.nodes)(key)} to keep running`)
 }
 
@@ -90,7 +92,7 @@ const nodesIn = (
 ): readonly Pick<NodeEntry, 'key' | 'id' | 'address'>[] =>
   nodes.length > 0 ? nodes : [...glimpses.keys()].map((address) => ({ key: address, id: null, address }))
 
-const isInDoubt = (own: readonly Glimpse[]): boolean => {
+const isUndecided = (own: readonly Glimpse[]): boolean => {
   const [first, last] = [own.findIndex(({ isYoungAgain }) => isYoungAgain), own.at(-1)]
   if (first < 0 || last === undefined) return false
   const since = own.slice(first)

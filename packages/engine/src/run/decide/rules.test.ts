@@ -89,8 +89,8 @@ const noSettling = { settleMs: 0 }
 const cases: readonly Case[] = [
   { rule: 'interrupted', when: 'a finding is pending', reads: [[0, down('N3')]], now: { isAborted: true }, step: report },
 
-  { rule: 'restart-in-doubt', when: 'a node that had just started is down', reads: [[0, started(7)], [1, down('N1')]], checks: [{ ...alive, settleMs: 0 }], step: { kind: 'poll', awaited: ['n1 (N1) to keep running'], leftMs: 59_000 } },
-  { rule: 'restart-in-doubt', when: 'a young node has started often', reads: [[0, started(5, 20)]], step: { kind: 'poll', awaited: ['n1 (N1) to keep running'], leftMs: 60_000 } },
+  { rule: 'restart-undecided', when: 'a node that had just started is down', reads: [[0, started(7)], [1, down('N1')]], checks: [{ ...alive, settleMs: 0 }], step: { kind: 'poll', awaited: ['n1 (N1) to keep running'], leftMs: 59_000 } },
+  { rule: 'restart-undecided', when: 'a young node has started often', reads: [[0, started(5, 20)]], step: { kind: 'poll', awaited: ['n1 (N1) to keep running'], leftMs: 60_000 } },
   { rule: 'pass-stands', when: 'a young node has started four times', reads: [[0, started(4, 20)]], step: report },
   { rule: 'restart-loop', when: 'a re-check shows two more generations', reads: [[0, started(7, 90)], recheck(2, started(9))], checks: [certain], step: startOver },
   { rule: 'not-known-yet', when: 'the time to settle is over', reads: [[0, healthy], [40, healthy]], checks: [tooEarly], step: { kind: 'poll', awaited: ['test/too-early to have a result'], leftMs: 20_000 } },
@@ -107,8 +107,8 @@ const cases: readonly Case[] = [
   { rule: 'partial-read', when: 'a poll left out a node', reads: [[0, justStarted], [1, healthy, { silent: new Set(['N3']) }]], step: { kind: 'read-all', asksSilentNodes: true } },
   { rule: 'failure-stands', when: 'the node that a poll left out fails the gate anyway', reads: [[0, down('N3'), { silent: new Set(['N3']) }]], checks: [{ ...alive, settleMs: 0 }], step: report },
 
-  { rule: 'leader-in-doubt', when: 'a leader has records to apply', reads: [[0, applied(1)]], checks: [makesProgress, certain], step: after(2_000) },
-  { rule: 'leader-in-doubt', when: 'it has applied none after 2 seconds', reads: [[0, applied(1)], recheck(2, applied(1, 1_500))], checks: [makesProgress], step: after(6_000) },
+  { rule: 'leader-undecided', when: 'a leader has records to apply', reads: [[0, applied(1)]], checks: [makesProgress, certain], step: after(2_000) },
+  { rule: 'leader-undecided', when: 'it has applied none after 2 seconds', reads: [[0, applied(1)], recheck(2, applied(1, 1_500))], checks: [makesProgress], step: after(6_000) },
   { rule: 'failure-stands', when: 'it has applied none after 6 seconds', reads: [[0, applied(1)], recheck(6, applied(1, 1_500), 6_000)], checks: [makesProgress], step: report },
   { rule: 'pass-stands', when: 'it has applied most of them', reads: [[0, applied(1)], recheck(2, applied(900, 1_500))], checks: [makesProgress], step: report },
 

@@ -48,7 +48,7 @@ export const runRules = [
   },
   {
     // Also if the gate has failed, because a loop is the cause of most other findings.
-    name: 'restart-in-doubt',
+    name: 'restart-undecided',
     step: (input) => waitLonger(input, awaitedRestarts(input.situation.glimpses, input.situation.snapshot)),
   },
   {

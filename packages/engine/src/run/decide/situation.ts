@@ -1,7 +1,7 @@
 import type { FactDefinition, Lifecycle, Snapshot } from '@restate-preflight/core'
 import { lifecycleOf } from '@restate-preflight/core/host'
 import { withDerivedFacts } from '../confirm/derived-facts.ts'
-import { afterRecheck, type Confirming, doubtsIn, startConfirming } from '../confirm/rechecks.ts'
+import { afterRecheck, type Confirming, countUndecided, startConfirming } from '../confirm/rechecks.ts'
 import type { ConfirmPolicy } from '../confirm/next-recheck.ts'
 import type { TimedRead } from '../../drive/timeline.ts'
 import { judgeSnapshot } from '../../judge/judge.ts'
@@ -86,7 +86,7 @@ export const situationAfter = (
 const afterBriefRead = (before: RunSituation, after: RunSituation, read: TimedRead): RunSituation => {
   const hasChanged = after.changes.hasNewFailure || after.changes.hasRecovery
   const isClear =
-    doubtsIn(after) === 0 &&
+    countUndecided(after) === 0 &&
     after.findings.length === before.findings.length &&
     (!after.changes.isLeaderBehind || before.wasBehind) &&
     overdueViews(read.snapshot, before.roundsStartedMs.at(-1) ?? read.startedMs).length === 0

@@ -6,10 +6,10 @@
 
 import { type Fact, facts, nodeKey, type Snapshot, valueOf } from '@restate-preflight/core'
 import { type BrokenLogLinks, collectedAt, factOf, isDown } from '@restate-preflight/core/host'
-import { inDoubt, type OtherSnapshot } from '../confirm/doubt.ts'
+import { askForRecheck, type OtherSnapshot } from '../confirm/undecided.ts'
 import { maxSilentSeconds, type OpenLoglet, openLoglets } from './open-loglets.ts'
 
-/** Derives `facts.brokenLogLinks`. It is in doubt while a link may still be either broken or busy, unless a log is already stalled. */
+/** Derives `facts.brokenLogLinks`. It is undecided while a link may still be either broken or busy, unless a log is already stalled. */
 export const brokenLogLinksIn = (
   snapshot: Snapshot,
   others: readonly OtherSnapshot[],
@@ -24,7 +24,7 @@ export const brokenLogLinksIn = (
   const comparable = others.filter((other) => valueOf(other.snapshot, facts.logletTails) !== undefined)
   const bySequencer = Map.groupBy(openLoglets(snapshot).values(), ({ sequencer }) => sequencer)
   const value: BrokenLogLinks[] = []
-  let isInDoubt = false
+  let isUndecided = false
   for (const [sequencer, loglets] of bySequencer) {
     const servers = new Set(loglets.flatMap(({ copies }) => [...copies.keys()]))
     servers.delete(sequencer)
@@ -34,11 +34,11 @@ export const brokenLogLinksIn = (
     })
     const broken = byState.get('broken')
     if (broken !== undefined) value.push(linksOf(sequencer, broken, loglets, snapshot))
-    isInDoubt ||= byState.has('in-doubt')
+    isUndecided ||= byState.has('undecided')
   }
-  return !isInDoubt || value.some(({ stalledLogs }) => stalledLogs.length > 0)
+  return !isUndecided || value.some(({ stalledLogs }) => stalledLogs.length > 0)
     ? collectedAt(value, snapshot.endedAt)
-    : inDoubt(snapshot, 'a log server lacks records, and may be cut off or busy')
+    : askForRecheck(snapshot, 'a log server lacks records, and may be cut off or busy')
 }
 
 /** The connection from a sequencer to a log server, and the loglets that use it. */
@@ -64,7 +64,7 @@ const isSilent = ({ sequencer, server, loglets }: Link, snapshot: Snapshot): boo
 const compared = (
   { server, loglets }: Link,
   others: readonly OtherSnapshot[],
-): 'broken' | 'in-doubt' | 'no-evidence' => {
+): 'broken' | 'undecided' | 'no-evidence' => {
   const tailIn = ({ copies }: OpenLoglet) => copies.get(server)?.tail
   const behind = loglets.filter((loglet) => !loglet.isAtRest && tailIn(loglet) !== loglet.tail)
   const hasChanged = others.some(({ snapshot }) =>
@@ -75,7 +75,7 @@ const compared = (
   )
   if (behind.length === 0 || hasChanged) return 'no-evidence'
   const conclusive = others.find(({ isConclusive }) => isConclusive)
-  if (conclusive === undefined) return 'in-doubt'
+  if (conclusive === undefined) return 'undecided'
   const isLeftOut = behind.some((loglet) => {
     const both = [loglet, sameIn(conclusive.snapshot, loglet) ?? loglet]
     const hasCommitted = both.some(({ committed }) => both.some(({ tail }) => committed > tail))

@@ -11,7 +11,7 @@ import { epochIsLost, registerIsBehind, versionFell } from '../../causes.ts'
 import { newerVersionIn } from '../../newer-servers.ts'
 import { checkAgain, correctByHand, keepRunning, patchStep } from '../../repairs.ts'
 import { undoPatch } from './undo.ts'
-import { describeSetback, stepsToAccept, wentBack } from '../../setback.ts'
+import { describeRestore, stepsToAccept, wentBack } from '../../restore.ts'
 import { stepsForUnknownOrder } from '../../unknown-order.ts'
 
 const id = 'consistency/metadata-not-edited'
@@ -94,7 +94,7 @@ export const metadataNotEdited = defineCheck({
       const follows = setback.fallen.slice(0, 1).map((one) => versionFell(one.key))
       if (version === undefined) {
         const fix = stepsToAccept(id, key, data.edit)
-        report('went-back', describeSetback(setback, nameOf), { key: data.edit, follows, fix })
+        report('went-back', describeRestore(setback, nameOf), { key: data.edit, follows, fix })
       } else {
         report(
           'unknown-change',

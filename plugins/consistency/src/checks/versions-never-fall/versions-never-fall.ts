@@ -4,7 +4,7 @@ import { parseEpochKey } from '@restate-preflight/core/model'
 import { envelopeIsWrong, epochIsGone, epochIsLost, storeIsBehind } from '../../causes.ts'
 import { isOtherCluster } from '../../other-cluster.ts'
 import { keepRunning, raiseVersion, showKey } from '../../repairs.ts'
-import { describeSetback, stepsToAccept, wentBack } from '../../setback.ts'
+import { describeRestore, stepsToAccept, wentBack } from '../../restore.ts'
 
 const id = 'consistency/versions-never-fall'
 
@@ -65,7 +65,7 @@ export const versionsNeverFall = defineCheck({
     const own = setbacks.filter(({ fallen }) => fallen[0]?.key === key)
     for (const setback of own) {
       const fix = stepsToAccept(id, key, setback.seenAt)
-      report('went-back', describeSetback(setback, nameOf), { key: setback.seenAt, fix })
+      report('went-back', describeRestore(setback, nameOf), { key: setback.seenAt, fix })
     }
     const before = metadata?.versions[key]
     if (own.length > 0 && (before === undefined || look('stored').status === 'unavailable')) return

@@ -1,5 +1,5 @@
 /**
- * A derived fact is in doubt until a later snapshot shows whether something is stuck or only busy.
+ * A derived fact is undecided until a later snapshot shows whether something is stuck or only busy.
  * @packageDocumentation
  */
 
@@ -14,7 +14,7 @@ export interface OtherSnapshot {
 }
 
 /** A derived fact that the snapshots so far cannot decide. A run then reads again. */
-export const inDoubt = (
+export const askForRecheck = (
   { endedAt }: Snapshot,
   message: string,
   target: string | null = null,
@@ -26,6 +26,6 @@ export const inDoubt = (
 })
 
 /** Whether a later snapshot can remove this error. */
-export const isInDoubt = (error: Pick<ErrorRecord, 'code'>): boolean => error.code === code
+export const needsRecheck = (error: Pick<ErrorRecord, 'code'>): boolean => error.code === code
 
 const code = errorCodes.stuckOrBusy

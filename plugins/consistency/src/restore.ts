@@ -19,7 +19,7 @@ export const wentBack = {
 } as const
 
 /** The values for `wentBack`. */
-export const describeSetback = (
+export const describeRestore = (
   { seenAt, isOlder, fallen, edited, deployments }: Setback,
   nameOf: NameOf,
 ): { readonly since: string; readonly losses: string } => {
