@@ -3,7 +3,7 @@ import { loadConfig, resolveSettings } from '@restate-preflight/config'
 import { pretty } from '@restate-preflight/reporters'
 import { describe, expect, it } from 'vitest'
 import { prepare } from '../src/plugins/prepare.ts'
-import { describeError } from '../src/running/errors.ts'
+import { formatCommandError } from '../src/running/errors.ts'
 import { temporaryFolder } from './folder.ts'
 import { runInProcess } from './in-process.ts'
 
@@ -28,7 +28,7 @@ it('shows the screens of the guide', async () => {
   const screens = Object.entries({
     // A reader of the guide has the configuration in the working directory.
     check: pretty(report, { width: 80 }).replace(/ \\\n +--config \S+/, ''),
-    'config validate': describeError(error, [], { isTerminal: true, width: 80, color: false }),
+    'config validate': formatCommandError(error, [], { isTerminal: true, width: 80, color: false }),
   }).map(([name, text]) => `${`── ${name} `.padEnd(80, '─')}\n${text}`)
   expect(exitCode).toBe(1)
   await expect(screens.join('\n')).toMatchFileSnapshot('./screens/configured.txt')

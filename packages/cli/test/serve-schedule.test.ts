@@ -3,7 +3,7 @@ import type { Finding } from '@restate-preflight/core'
 import { historyAt } from '@restate-preflight/history'
 import { expect, it } from 'vitest'
 import { prepare } from '../src/plugins/prepare.ts'
-import { scheduleOf } from '../src/commands/serve/schedule.ts'
+import { createSchedule } from '../src/commands/serve/schedule.ts'
 import { temporaryFolder } from './folder.ts'
 
 it.for([
@@ -17,7 +17,7 @@ it.for([
   await using history = historyAt(folder.file('history.db'), {})
   const loaded = { config: { failOn }, file: null, directory: '/', origin: 'none', source: null } as const
   const settings = resolveSettings({ flags: {}, env: {}, config: loaded })
-  const { failsOn } = scheduleOf({
+  const { failsOn } = createSchedule({
     settings,
     intervalMs: 5_000,
     readsTrimPoints: false,

@@ -4,7 +4,7 @@ import { simulate } from '@restate-preflight/testkit/simulation'
 import { expect, it } from 'vitest'
 import { prepare } from '../src/plugins/prepare.ts'
 import { recordedTrend } from '../src/history/open-recorded.ts'
-import { scheduleOf } from '../src/commands/serve/schedule.ts'
+import { createSchedule } from '../src/commands/serve/schedule.ts'
 import { temporaryFolder } from './folder.ts'
 
 const loaded = { config: {}, file: null, directory: '/', origin: 'none', source: null } as const
@@ -18,7 +18,7 @@ it.each([
   const flags = { address: [cluster.node('n1').address], history: folder.file('history.db') }
   await using history = historyAt(flags.history, {})
   const settings = resolveSettings({ flags, env: {}, config: loaded })
-  const schedule = scheduleOf({
+  const schedule = createSchedule({
     settings,
     intervalMs: 5_000,
     readsTrimPoints: true,

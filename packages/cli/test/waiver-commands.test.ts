@@ -2,7 +2,7 @@ import type { Finding } from '@restate-preflight/core'
 import type { Report, Waiver, WaiverReport } from '@restate-preflight/engine'
 import { describe, expect, it } from 'vitest'
 import { waiverExpiryOf } from '../src/commands/waivers/expiry.ts'
-import { fieldsOf, findingOf, notesOn } from '../src/commands/waivers/finding-of.ts'
+import { buildWaiverFields, findingOf, noteWaiverEffects } from '../src/commands/waivers/finding-of.ts'
 import { listedWaivers } from '../src/commands/waivers/listed-waivers.ts'
 import { nameReportedCluster } from '../src/commands/waivers/waiver-cluster.ts'
 
@@ -46,7 +46,7 @@ describe('the finding for a waiver', () => {
   })
 
   it('is accepted with its current severity', () => {
-    expect(fieldsOf(findingOf(report({ findings }), 'f-1'))).toEqual({
+    expect(buildWaiverFields(findingOf(report({ findings }), 'f-1'))).toEqual({
       fingerprint: 'health/node-alive:no-answer:node=N3',
       severity: 'high',
       maxMagnitude: 2,
@@ -74,24 +74,28 @@ describe('the cluster of a waiver from a report', () => {
 it('does not accept an outage that a finding causes', () => {
   const [cause] = findings
   const hung = { ...cause, severity: 'critical', note: 'critical because of …' } as Finding
-  expect(fieldsOf(hung)).not.toHaveProperty('severity')
+  expect(buildWaiverFields(hung)).not.toHaveProperty('severity')
 })
 
 it('does not accept the severity of an informational finding, which a waiver cannot have', () => {
-  expect(fieldsOf({ ...findings[0], severity: 'info' } as Finding)).not.toHaveProperty('severity')
+  expect(buildWaiverFields({ ...findings[0], severity: 'info' } as Finding)).not.toHaveProperty('severity')
 })
 
 it('warns that the outage that a finding causes still counts, unless its severity is accepted', () => {
   const hung = { ...findings[0], severity: 'critical', note: 'critical because of …' } as Finding
-  expect(notesOn(hung, undefined)).toEqual([expect.stringContaining('add it with --severity critical')])
-  expect(notesOn(hung, 'critical')).toEqual([])
+  expect(noteWaiverEffects(hung, undefined)).toEqual([
+    expect.stringContaining('add it with --severity critical'),
+  ])
+  expect(noteWaiverEffects(hung, 'critical')).toEqual([])
 })
 
 it('warns that the waiver of a text without a key also covers other texts', () => {
   const text = { ...finding('f-4', 'acme/up:reported:cluster=cluster'), message: 'reported', key: null }
-  expect(notesOn(text, 'high')).toEqual([expect.stringContaining('The finding of acme/up has no key')])
-  expect(notesOn({ ...text, key: 'biller' }, undefined)).toEqual([])
-  expect(notesOn({ ...text, message: 'down' }, undefined)).toEqual([])
+  expect(noteWaiverEffects(text, 'high')).toEqual([
+    expect.stringContaining('The finding of acme/up has no key'),
+  ])
+  expect(noteWaiverEffects({ ...text, key: 'biller' }, undefined)).toEqual([])
+  expect(noteWaiverEffects({ ...text, message: 'down' }, undefined)).toEqual([])
 })
 
 describe('the expiry of a new waiver', () => {

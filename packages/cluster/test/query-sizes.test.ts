@@ -15,7 +15,7 @@ import { futureQuery } from '../src/admin/future-calls.ts'
 import { viewQuery } from '../src/admin/registry-views.ts'
 import { listingQuery } from '../src/admin/listing-query.ts'
 import { loopsQuery } from '../src/admin/loops.ts'
-import { queries } from '../src/admin/queries.ts'
+import { adminQueries } from '../src/admin/queries.ts'
 import type { Query } from '../src/admin/query-budget.ts'
 import { serviceReads } from '../src/admin/read-services.ts'
 import { amountOfCalls, chooseSample } from '../src/admin/sample.ts'
@@ -150,19 +150,19 @@ const sendAll = async (client: AdminClient, services: number): Promise<void> => 
   await callsIdleSince(Date.now(), largestBatch, query)
   for (const sql of [
     ...[sample, undefined].flatMap((own) => [
-      queries.stalled(true, own),
-      queries.blocked(own),
-      queries.waits(5_000, own),
+      adminQueries.stalled(true, own),
+      adminQueries.blocked(own),
+      adminQueries.waits(5_000, own),
       loopsQuery(own),
       childrenQuery(own),
       futureQuery(own),
     ]),
     ...[false, true].map((failing) => listingQuery({ places: [{ service: 'Open' }], failing }, true)),
     viewQuery,
-    queries.attempts,
-    queries.partitions,
-    queries.ready,
-    queries.callees(ids),
+    adminQueries.attempts,
+    adminQueries.partitions,
+    adminQueries.ready,
+    adminQueries.callees(ids),
     replayQueries.sequences(ids),
     replayQueries.journals(ids),
     replayQueries.origins(ids),

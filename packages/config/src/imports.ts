@@ -2,7 +2,7 @@ import { realpathSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { hasEntry } from './file/exists.ts'
 import { type ImportRules, isTable, mergeWritten } from './merge.ts'
-import { formatPath, type Place } from './validation/refusal.ts'
+import { formatPath, type ConfigPlace } from './validation/refusal.ts'
 
 /** The settings of one file, without those that it imports. */
 export interface FileSettings {
@@ -17,8 +17,12 @@ export type FilesByPath = Readonly<Record<string, readonly string[]>>
 export const mergeFiles = (
   all: readonly FileSettings[],
   directory: string,
-): { readonly value: unknown; readonly files: FilesByPath; readonly places: ReadonlyMap<string, Place> } => {
-  const places = new Map<string, Place>()
+): {
+  readonly value: unknown
+  readonly files: FilesByPath
+  readonly places: ReadonlyMap<string, ConfigPlace>
+} => {
+  const places = new Map<string, ConfigPlace>()
   const files = new Map<string, readonly string[]>()
   const rules: ImportRules = {
     onMerged: (parts, path) => {

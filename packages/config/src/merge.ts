@@ -4,7 +4,7 @@
  */
 
 import { isRecord, severities } from '@restate-preflight/core/host'
-import type { Path } from './mistake.ts'
+import type { ConfigPath } from './mistake.ts'
 
 /** A value at one level, such as a profile or a file. */
 export interface Written {
@@ -15,14 +15,14 @@ export interface Written {
 
 /** How the files of `$import` differ from other levels: their lists are joined, and `{ $replace: VALUE }` discards the earlier values. */
 export interface ImportRules {
-  joinLists(lists: readonly Written[], path: Path): readonly unknown[]
+  joinLists(lists: readonly Written[], path: ConfigPath): readonly unknown[]
   /** Receives the values that are in force at each path. */
-  onMerged(parts: readonly Written[], path: Path): void
+  onMerged(parts: readonly Written[], path: ConfigPath): void
 }
 
 /** Merges the values at `path` in a configuration, the most specific last. A list replaces the earlier one, and `undefined` sets nothing. */
 export const mergeLevels = <Value extends object>(
-  path: Path,
+  path: ConfigPath,
   levels: readonly (Value | undefined)[],
 ): Value =>
   mergeWritten(
@@ -31,7 +31,7 @@ export const mergeLevels = <Value extends object>(
   ) as Value
 
 /** The same for values that are not validated yet, and can come from several files. */
-export const mergeWritten = (given: readonly Written[], path: Path, imports?: ImportRules): unknown => {
+export const mergeWritten = (given: readonly Written[], path: ConfigPath, imports?: ImportRules): unknown => {
   const set = given.filter(({ value }) => value !== undefined)
   const parts =
     set.length > 1 && isCheckSetting(path) ? layerCheckSettings(set, imports) : keepInForce(set, imports)
@@ -65,7 +65,7 @@ const keepInForce = (all: readonly Written[], imports: ImportRules | undefined):
     return [...(both.every(Array.isArray) || both.every(isTable) ? kept : []), { file, value }]
   }, [])
 
-const isCheckSetting = (path: Path): boolean =>
+const isCheckSetting = (path: ConfigPath): boolean =>
   path.at(-2) === 'checks' && path.length === (path[0] === 'clusters' ? 4 : 2)
 
 /** `acme/rule: high` keeps the earlier options. It also replaces the earlier severities of messages, which would have priority. */

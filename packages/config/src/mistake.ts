@@ -2,10 +2,10 @@ import { list } from '@restate-preflight/core'
 import { nearestWord } from '@restate-preflight/core/host'
 
 /** Names and indexes from the root of the configuration to a value. */
-export type Path = readonly (string | number)[]
+export type ConfigPath = readonly (string | number)[]
 
 export interface Mistake {
-  readonly path: Path
+  readonly path: ConfigPath
   /** The problem and the allowed values. */
   readonly reason: string
   /** Whether the value uses an environment variable that is not set. */

@@ -4,7 +4,7 @@ import { matchesPattern } from '@restate-preflight/engine'
 import { servicesCollector } from './admin-settings.ts'
 import { applyClusterChecks } from './cluster-checks.ts'
 import type { LoadedConfig } from './load-config.ts'
-import { shown, suggestion, type Mistake, type Path } from './mistake.ts'
+import { shown, suggestion, type Mistake, type ConfigPath } from './mistake.ts'
 import { formatPath, maxListed, refusalOf } from './validation/refusal.ts'
 
 /** An object with options: a check or a collector. */
@@ -39,7 +39,7 @@ export const checkMistakes = (
   clusters: readonly (string | null)[],
 ): readonly Mistake[] => {
   const ids = checks.map(({ id }) => id)
-  const findNameMistakes = (section: Pick<Config, 'checks'>, parent: Path): readonly Mistake[] =>
+  const findNameMistakes = (section: Pick<Config, 'checks'>, parent: ConfigPath): readonly Mistake[] =>
     [
       ...strangers('checks', section.checks ?? {}, ids),
       ...checks.flatMap((check) => messageMistakes(check, section)),

@@ -1,6 +1,6 @@
 import { isRecord } from '@restate-preflight/core/host'
 import type { Environment } from './config-search.ts'
-import type { Mistake, Path } from './mistake.ts'
+import type { Mistake, ConfigPath } from './mistake.ts'
 
 interface Expanded {
   readonly value: unknown
@@ -13,7 +13,7 @@ const reference = /\$?\$\{([A-Za-z_][A-Za-z0-9_]*)(?:(:[-?+=])([^}]*))?\}/g
  * Replaces `${NAME}` and `${NAME:-DEFAULT}` in all texts of a configuration by the environment variable. `$${NAME}` becomes `${NAME}`. A
  * variable that is not set and has no default is an error, because an empty address or path would only fail later. Its text is left as it is.
  */
-export const withVariables = (value: unknown, env: Environment, path: Path = []): Expanded => {
+export const withVariables = (value: unknown, env: Environment, path: ConfigPath = []): Expanded => {
   if (typeof value === 'string') return expandText(value, env, path)
   if (Array.isArray(value)) {
     const parts = value.map((part, index) => withVariables(part, env, [...path, index]))
@@ -29,7 +29,7 @@ export const withVariables = (value: unknown, env: Environment, path: Path = [])
   }
 }
 
-const expandText = (text: string, env: Environment, path: Path): Expanded => {
+const expandText = (text: string, env: Environment, path: ConfigPath): Expanded => {
   const mistakes = new Map<string, Mistake>()
   const expand = (written: string, name: string, operator?: string, fallback = ''): string => {
     if (written.startsWith('$$')) return written.slice(1)

@@ -4,4 +4,4 @@ export { openKubernetes, type KubernetesApi, type KubernetesOptions } from './ap
 export { listRestatePods, restatePodOf, type RestatePod } from './restate-pods.ts'
 export { openGateway } from './gateway/open-gateway.ts'
 export { requireKubeNode } from './kube-node.ts'
-export { type LastRunPlace, readLastRun, writeLastRun } from './last-run.ts'
+export { type LastRunPlace, readSharedRun, writeSharedRun } from './last-run.ts'

@@ -23,21 +23,21 @@ const clusterSchema = z.object({
 })
 
 /** The entries of a kubeconfig. As in kubectl, an invalid entry only matters if it is used. */
-export interface Entries {
+export interface KubeconfigEntries {
   readonly users?: readonly { readonly name?: string; readonly user?: unknown }[] | null
   readonly clusters?: readonly { readonly name?: string; readonly cluster?: unknown }[] | null
 }
 
 /** Reads a file that the client has accepted. Warnings would quote its secrets. */
-export const readEntries = (file: string): Entries =>
-  parse(readFileSync(file, 'utf8'), { merge: true, logLevel: 'silent' }) as Entries
+export const readEntries = (file: string): KubeconfigEntries =>
+  parse(readFileSync(file, 'utf8'), { merge: true, logLevel: 'silent' }) as KubeconfigEntries
 
 /**
  * The headers with which a user of the kubeconfig acts as another one.
  * @throws Error if its fields are invalid.
  */
 export const buildImpersonation = (
-  files: readonly Entries[],
+  files: readonly KubeconfigEntries[],
   name: string | undefined,
 ): Readonly<Record<string, string[]>> => {
   const entry = files.flatMap(({ users }) => users ?? []).find((one) => one.name === name)
@@ -72,7 +72,7 @@ const escapeKey = (key: string): string =>
  * What a login program with `provideClusterInfo` gets as `spec.cluster`.
  * @throws Error if the file of the certificate authority cannot be read.
  */
-export const describeCluster = (files: readonly Entries[], cluster: Cluster): object => {
+export const describeCluster = (files: readonly KubeconfigEntries[], cluster: Cluster): object => {
   const entry = files.flatMap(({ clusters }) => clusters ?? []).find(({ name }) => name === cluster.name)
   const { data: fields } = clusterSchema.safeParse(entry?.cluster)
   const { server, tlsServerName, skipTLSVerify, caData, caFile, proxyUrl } = cluster

@@ -5,7 +5,12 @@ import { delimiter, dirname, join, resolve } from 'node:path'
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js'
 import { PreflightError } from '@restate-preflight/core'
 import { messageOf } from '@restate-preflight/core/host'
-import { buildImpersonation, describeCluster, type Entries, readEntries } from './kubeconfig-fields.ts'
+import {
+  buildImpersonation,
+  describeCluster,
+  type KubeconfigEntries,
+  readEntries,
+} from './kubeconfig-fields.ts'
 import type { LoginProgram } from './login.ts'
 
 /** Where the API of Kubernetes is, and how to log in. */
@@ -76,7 +81,7 @@ const merged = (configs: readonly KubeConfig[]): KubeConfig => {
 
 const inContext = (
   config: KubeConfig,
-  files: readonly Entries[],
+  files: readonly KubeconfigEntries[],
   wanted: string | undefined,
 ): Credentials => {
   const context = wanted ?? config.currentContext

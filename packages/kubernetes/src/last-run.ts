@@ -21,7 +21,7 @@ const key = 'snapshot.json.gz'
  * Replaces the stored run. The facts of services are left out: they are large, and can quote payloads.
  * @throws PreflightError RP2501 to RP2504.
  */
-export const writeLastRun = async (
+export const writeSharedRun = async (
   api: KubernetesApi,
   place: LastRunPlace,
   snapshot: Snapshot,
@@ -39,7 +39,7 @@ export const writeLastRun = async (
  * Null until `serve` has recorded a run.
  * @throws PreflightError RP1240, or RP2501 to RP2504.
  */
-export const readLastRun = async (
+export const readSharedRun = async (
   api: KubernetesApi,
   place: LastRunPlace,
   signal: AbortSignal,

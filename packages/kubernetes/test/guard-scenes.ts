@@ -6,7 +6,7 @@ import {
   seeingDead,
   unprovisionedBuilder,
 } from '@restate-preflight/testkit'
-import type { Change } from '../src/guard/change.ts'
+import type { GuardedChange } from '../src/guard/change.ts'
 import type { Guard, GuardSettings, NodeReply } from '../src/guard/guard.ts'
 import { judge, type VerdictWithObjects } from '../src/guard/judge.ts'
 import type { Objects } from '../src/guard/objects.ts'
@@ -18,13 +18,17 @@ import { nowMs, pod, podWithImage, settings, statefulSet, statefulSetWithImage }
 export const cluster = (nodes = 3) =>
   clusterBuilder({ nodes, names: Array.from({ length: nodes }, (_, ordinal) => `restate-${ordinal}`) })
 
-export const evict = (own: RestatePod = pod(0)): Change => ({ operation: 'eviction', user: 'dev', pod: own })
-export const remove = (own: RestatePod = pod(0), user = 'dev'): Change => ({
+export const evict = (own: RestatePod = pod(0)): GuardedChange => ({
+  operation: 'eviction',
+  user: 'dev',
+  pod: own,
+})
+export const remove = (own: RestatePod = pod(0), user = 'dev'): GuardedChange => ({
   operation: 'deletion',
   user,
   pod: own,
 })
-export const scale = (from: number, to: number, annotations = {}): Change => ({
+export const scale = (from: number, to: number, annotations = {}): GuardedChange => ({
   operation: 'scale-down',
   user: 'dev',
   before: statefulSet(from),
@@ -32,7 +36,7 @@ export const scale = (from: number, to: number, annotations = {}): Change => ({
 })
 
 export interface Scene extends Partial<Objects> {
-  readonly change?: Change
+  readonly change?: GuardedChange
   readonly checks?: Guard['checks']
   readonly restate?: ClusterBuilder
   /** In place of `restate`. */

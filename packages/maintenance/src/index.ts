@@ -1,6 +1,6 @@
 export { type CanIReport, type Step, steps } from './question/can-i-report.ts'
 export { canI, type CanIInput } from './can-i/can-i.ts'
-export { type Member, type Membership, readMembership } from './can-i/membership.ts'
+export { type ListedNode, type Membership, readMembership } from './can-i/membership.ts'
 export { canIForCi, canIPretty } from './can-i/screen.ts'
 export type { PlanReport } from './plan/plan-report.ts'
 export { planRestart } from './plan/plan-restart.ts'

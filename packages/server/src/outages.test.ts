@@ -11,7 +11,7 @@ import { failing, reportOf } from '../test/reports.ts'
 import { afterRun } from './alerts/incidents.ts'
 import { type AlertState, noIncidents } from './alerts/state.ts'
 import { clusterPage } from './dashboard/cluster.ts'
-import { documentOf } from './dashboard/document.ts'
+import { drawDocument } from './dashboard/document.ts'
 import { overviewPage } from './dashboard/overview.ts'
 import { summaryOf } from './summary.ts'
 import { timelineOf } from './timeline.ts'
@@ -120,8 +120,8 @@ const shownAfter = async (...runs: readonly Report[]) => {
     events: timeline.events.map(
       (event) => `${event.since.slice(11, 19)} ${event.run} ${eventText(event, timeline.until, String)}`,
     ),
-    page: documentOf(clusterPage({ cluster, summary, timeline, incidents: null, last: '1h' })),
-    overview: documentOf(overviewPage([{ summary, past: timeline }], null)),
+    page: drawDocument(clusterPage({ cluster, summary, timeline, incidents: null, last: '1h' })),
+    overview: drawDocument(overviewPage([{ summary, past: timeline }], null)),
   }
 }
 

@@ -16,7 +16,7 @@ import {
   toPastOutage,
   toStatePeriod,
 } from './timeline.ts'
-import { type Trend, trendOf } from './trend.ts'
+import { type Trend, buildChartTrend } from './trend.ts'
 
 /** The calls of a service over time, and the registrations of all deployments. */
 export interface ServicePast {
@@ -80,7 +80,7 @@ export const servicePastOf = async (
       .toSorted((a, b) => Date.parse(a.until) - Date.parse(b.until))
       .at(-1),
     trends: plotted.map((metric) =>
-      trendOf({ ...metric, per: 'service' }, samplesOf(numbers, metric.id, service)),
+      buildChartTrend({ ...metric, per: 'service' }, samplesOf(numbers, metric.id, service)),
     ),
     registrations: registrationsIn(periods, 0).flatMap(({ registration }) => registration ?? []),
   }

@@ -35,10 +35,10 @@ export interface Schedule extends Rhythm {
   /** Whether its checks would fail because of a finding that another schedule has. */
   readonly failsOn: (finding: Finding) => boolean
   /** Checks the cluster once and records the run, unless the signal has fired. */
-  check(request: CheckRequest): Promise<Report>
+  check(request: RunRequest): Promise<Report>
 }
 
-export interface CheckRequest {
+export interface RunRequest {
   readonly runId: string
   readonly signal: AbortSignal
   /** What changes in the history together with the run. */

@@ -12,7 +12,7 @@ import {
 import { namesOf } from '@restate-preflight/reporters/page'
 import type { LiveCluster } from './live.ts'
 import { type PastOutage, recordedOf, toPastOutage } from './timeline.ts'
-import { type Trend, trendOf } from './trend.ts'
+import { type Trend, buildChartTrend } from './trend.ts'
 
 /** What runs have recorded about the metadata store. */
 export interface StorePast {
@@ -62,13 +62,16 @@ export const storePastOf = async (
   const name = namesOf(changes.nodes)
   const plot = (metric: (typeof ofNodes | typeof ofStore)[number], node: string | null): Trend => {
     const [samples, per] = [samplesOf(runs, metric.id, node), node === null ? 'cluster' : 'node'] as const
-    return trendOf(
+    return buildChartTrend(
       { ...metric, per, title: node === null ? metric.title : name(node) },
       metric.unit === 'count' ? risesOf(samples, per) : samples,
     )
   }
   const errors = errorSeriesIn(runs).map(({ node, code, samples }) =>
-    trendOf({ id: 'error-codes', title: `${name(node)}: ${code}`, unit: 'count', per: 'node' }, samples),
+    buildChartTrend(
+      { id: 'error-codes', title: `${name(node)}: ${code}`, unit: 'count', per: 'node' },
+      samples,
+    ),
   )
   return {
     plots: [

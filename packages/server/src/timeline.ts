@@ -17,7 +17,7 @@ import {
 } from '@restate-preflight/history'
 import { type Availabilities, availabilityIn } from './availability.ts'
 import type { LiveCluster } from './live.ts'
-import { type Trend, trendOf } from './trend.ts'
+import { type Trend, buildChartTrend } from './trend.ts'
 
 /** The states of a cluster and its nodes over time. */
 export interface Past {
@@ -154,11 +154,15 @@ const trendsIn = async (
   })
   return shown.flatMap((metric): readonly Trend[] => {
     const title = titles[metric.id] ?? metric.title
-    if (metric.per !== 'service') return [trendOf({ ...metric, title }, samplesOf(runs, metric.id, null))]
+    if (metric.per !== 'service')
+      return [buildChartTrend({ ...metric, title }, samplesOf(runs, metric.id, null))]
     return servicesIn(runs, metric.id)
       .slice(0, maxServices)
       .map((service) => ({
-        ...trendOf({ ...metric, title: `${title} ${service}` }, serviceSamples(runs, metric.id, service)),
+        ...buildChartTrend(
+          { ...metric, title: `${title} ${service}` },
+          serviceSamples(runs, metric.id, service),
+        ),
         service,
       }))
       .filter(({ points }) => points.some(({ value }) => value > 0))

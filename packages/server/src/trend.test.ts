@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { trendOf } from './trend.ts'
+import { buildChartTrend } from './trend.ts'
 
 const at = (second: number) => Date.parse('2026-01-05T12:00:00Z') + 1_000 * second
 
 it('shows a growing count as a rate, which is unknown after a restart', () => {
-  const { unit, points } = trendOf(
+  const { unit, points } = buildChartTrend(
     { id: 'records-applied', title: 'records', unit: 'total', per: 'cluster' },
     [0, 50, 50, 10, 30].map((value, index) => ({ at: at(10 * index), value })),
   )
@@ -17,7 +17,10 @@ it('keeps the peaks of a long series', () => {
     at: at(index),
     value: index === 1_234 ? 7 : 1,
   }))
-  const { points } = trendOf({ id: 'findings', title: 'findings', unit: 'count', per: 'cluster' }, samples)
+  const { points } = buildChartTrend(
+    { id: 'findings', title: 'findings', unit: 'count', per: 'cluster' },
+    samples,
+  )
   expect(points).toHaveLength(200)
   expect(points.filter(({ value }) => value === 7)).toEqual([{ at: '2026-01-05T12:20:34.000Z', value: 7 }])
 })
@@ -27,13 +30,16 @@ it('has as many points for the days with one run an hour as for those with all r
     (minute) => minute % 60 === 0 || minute > 14 * 1_440,
   )
   const samples = minutes.map((minute) => ({ at: at(60 * minute), value: 1 }))
-  const { points } = trendOf({ id: 'findings', title: 'findings', unit: 'count', per: 'cluster' }, samples)
+  const { points } = buildChartTrend(
+    { id: 'findings', title: 'findings', unit: 'count', per: 'cluster' },
+    samples,
+  )
   expect(points.filter((point) => Date.parse(point.at) < at(14 * 86_400))).toHaveLength(100)
 })
 
 it('shows no drop of a rate where a second run has read the same count', () => {
   const samples = [0, 60, 60.5, 120].map((second) => ({ at: at(second), value: 5 * Math.floor(second) }))
-  const { points } = trendOf(
+  const { points } = buildChartTrend(
     { id: 'records-applied', title: 'records', unit: 'total', per: 'cluster' },
     samples,
   )

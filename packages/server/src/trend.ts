@@ -14,7 +14,7 @@ export interface Trend extends Pick<MetricInfo, 'id' | 'title'> {
 const maxPoints = 200
 
 /** Growing counts become rates. If there are too many points, the highest one of each part is kept, so that peaks remain visible. */
-export const trendOf = ({ id, title, unit }: MetricInfo, samples: readonly Sample[]): Trend => {
+export const buildChartTrend = ({ id, title, unit }: MetricInfo, samples: readonly Sample[]): Trend => {
   const values = unit === 'total' ? ratesOf(withoutCloseSamples(samples)) : samples
   const start = values[0]?.at ?? 0
   // The parts have the same duration, because the history keeps fewer runs of earlier days.

@@ -9,7 +9,7 @@ import {
 import type { CallPosition, Calls, FailingCalls } from '@restate-preflight/core/model'
 import { beginningOf, servicesOf } from './calls.ts'
 import { type FailureFacts, isOnEarlierDeployment } from './failures.ts'
-import { asOptional, versionOf } from './steps.ts'
+import { asOptional, readServerVersion } from './steps.ts'
 
 /** The facts of a rollback. A check that needs them for nothing else lists them as spared. */
 export const rollbackFacts = {
@@ -52,7 +52,7 @@ export const findWayBack = (
     return { beginning, steps }
   for (const id of released) {
     const own = outages.filter(({ deployment }) => deployment === id)
-    steps.push(...stepsToRollBack(own, known, versionOf(look('api'))))
+    steps.push(...stepsToRollBack(own, known, readServerVersion(look('api'))))
   }
   return { beginning, steps }
 }

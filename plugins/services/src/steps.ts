@@ -82,7 +82,7 @@ export const stepsToLatest = (
   { deployments, services }: FailureFacts,
   api: Fact<AdminApi>,
 ): readonly ActionText[] => {
-  const version = versionOf(api)
+  const version = readServerVersion(api)
   const byId = (id: string | null | undefined) => deployments.find((one) => one.id === id)
   const [note] = groups.flatMap(({ service, deployment }) =>
     noteOnProtocol(byId(deployment), byId(serviceNamed(services, service)?.deployment), version),
@@ -106,7 +106,7 @@ export const haveSteps = (
   )
 
 /** The version of the server, if it was read. */
-export const versionOf = (api: Fact<AdminApi>): string | undefined =>
+export const readServerVersion = (api: Fact<AdminApi>): string | undefined =>
   api.status === 'collected' ? api.value.version : undefined
 
 /** The same steps as alternatives, which `-v` shows. */

@@ -7,7 +7,7 @@ import {
   printedSettings,
   shownServe,
   valuesByFile,
-  withoutSecrets,
+  hideSecretSettings,
 } from '../settings/printed-settings.ts'
 
 export default class ConfigPrint extends PreflightCommand {
@@ -58,7 +58,7 @@ export default class ConfigPrint extends PreflightCommand {
       serve: shownServe(loaded.config),
     }
     for (const { format, file } of outputs) {
-      writeOutput(format === 'json' ? `${JSON.stringify(json, withoutSecrets, 2)}\n` : text, file)
+      writeOutput(format === 'json' ? `${JSON.stringify(json, hideSecretSettings, 2)}\n` : text, file)
     }
   }
 }

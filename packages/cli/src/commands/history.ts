@@ -2,7 +2,7 @@ import * as Flags from '@oclif/core/flags'
 import { readInstant } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import { PreflightCommand } from '../running/base-command.ts'
-import { lastFlag, startOf } from '../flags/last-flag.ts'
+import { lastFlag, parseLastFlag } from '../flags/last-flag.ts'
 import { configFlags, outputFlags, recordFlags } from '../flags/flags.ts'
 import { recordedClusterFlags } from '../history/flags.ts'
 import { withConfiguredName, historySettings } from '../history/history-settings.ts'
@@ -42,7 +42,7 @@ export default class History extends PreflightCommand {
     const { flags } = await this.parse(History)
     const settings = historySettings(await this.readConfig(flags), flags)
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
-    const from = startOf(flags.last)
+    const from = parseLastFlag(flags.last)
     const page = { before: timeOf(flags.before), limit: flags.limit, onlyMetadata: flags.metadata }
     const { recordedHistory } = await import('../history/open-recorded.ts')
     const report = await recordedHistory(settings, from, page)

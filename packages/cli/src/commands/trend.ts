@@ -4,7 +4,7 @@ import { PreflightCommand } from '../running/base-command.ts'
 import { configFlags, formatFlag, outputFlags, recordFlags } from '../flags/flags.ts'
 import { recordedClusterFlags } from '../history/flags.ts'
 import { withConfiguredName, historySettings } from '../history/history-settings.ts'
-import { lastFlag, startOf } from '../flags/last-flag.ts'
+import { lastFlag, parseLastFlag } from '../flags/last-flag.ts'
 import { parseOutputs, writeOutput } from '../output/outputs.ts'
 import { standardStreams } from '../output/streams.ts'
 
@@ -52,7 +52,7 @@ export default class Trend extends PreflightCommand {
       metric: args.metric,
       node: flags.node ?? null,
       service: flags.service ?? null,
-      from: startOf(flags.last),
+      from: parseLastFlag(flags.last),
     }
     const report = await recordedTrend(settings, query)
     const { json, trendPretty, trendSvg } = await import('@restate-preflight/reporters')

@@ -9,7 +9,7 @@ export const lastFlag = Flags.string({ description: 'time to show (default: 7d)'
  * The start of the shown time, in milliseconds since the epoch.
  * @throws PreflightError RP1007 for an invalid duration.
  */
-export const startOf = (last = '7d'): number => {
+export const parseLastFlag = (last = '7d'): number => {
   const ms = parsePeriod(last)
   if (ms !== null) return Date.now() - ms
   throw new PreflightError('RP1007', `Invalid duration for --last: "${last}". Use a value such as 30d.`)

@@ -14,7 +14,7 @@ import { historyFileOf } from './history-file.ts'
 import type { SharedRun } from './read-last-run.ts'
 
 /** What a command needs to find reasons against restarts in its history. */
-export interface BanSearch {
+export interface BanHistoryInput {
   readonly settings: Settings
   readonly config: Config
   readonly checks: readonly PlannedCheck[]
@@ -39,7 +39,7 @@ export const findHistory = (settings: Settings): string | null => {
  */
 export const openBanHistory = (
   { live }: Pick<SnapshotSource, 'live'>,
-  { settings, config, checks }: BanSearch,
+  { settings, config, checks }: BanHistoryInput,
   {
     timeoutMs = settings.connectTimeoutMs + settings.rpcTimeoutMs,
     location = findHistory(settings),

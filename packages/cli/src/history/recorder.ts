@@ -18,7 +18,7 @@ import {
   type WatchedRun,
   withRecordedHistory,
 } from '@restate-preflight/history'
-import { describeError } from '../running/errors.ts'
+import { formatCommandError } from '../running/errors.ts'
 import type { StreamTraits } from '../output/streams.ts'
 import { warnAboutDamage } from './damage.ts'
 import { historyFileOf } from './history-file.ts'
@@ -54,7 +54,7 @@ export const openRecorder = (
 ): Recorder => {
   const history = historyAt(historyFileOf(settings, process.env), { onDamage: warnAboutDamage, ...options })
   const onFailure = (error: unknown) =>
-    process.stderr.write(`The run was not recorded:\n${describeError(error, [], stderr)}`)
+    process.stderr.write(`The run was not recorded:\n${formatCommandError(error, [], stderr)}`)
   const recorder = recorderIn(history, settings, { readHistory, onFailure })
   return {
     ...recorder,

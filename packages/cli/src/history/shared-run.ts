@@ -26,8 +26,8 @@ export const shareLastRun = async (
   const cluster = await clusterOf(history, settings.cluster, snapshot)
   const latest = cluster && (await history.latest(cluster.id, { fingerprint: fingerprint ?? null }))
   if (latest == null) return
-  const { writeLastRun } = await import('@restate-preflight/kubernetes')
-  await writeLastRun((await kubernetesOf(settings)).api, place, latest)
+  const { writeSharedRun } = await import('@restate-preflight/kubernetes')
+  await writeSharedRun((await kubernetesOf(settings)).api, place, latest)
 }
 
 /** Undefined outside the chart, and if `serve` has a history that the guard can open itself. */
@@ -36,7 +36,7 @@ export const findSharedRun = (api: KubernetesApi): SharedRun | undefined => {
   if (place === undefined) return undefined
   return {
     name: `the ConfigMap ${place.name}`,
-    read: async (signal) => (await import('@restate-preflight/kubernetes')).readLastRun(api, place, signal),
+    read: async (signal) => (await import('@restate-preflight/kubernetes')).readSharedRun(api, place, signal),
   }
 }
 

@@ -10,7 +10,7 @@ import {
   printable,
 } from '@restate-preflight/reporters/formats'
 import { checkPage } from '../help/check-page.ts'
-import { describeError, exitCodeFor } from '../running/errors.ts'
+import { formatCommandError, exitCodeFor } from '../running/errors.ts'
 import type { OutputFlags } from '../flags/flags.ts'
 import { writeOutput, type Output } from '../output/outputs.ts'
 import { standardStreams, type StreamTraits } from '../output/streams.ts'
@@ -105,7 +105,7 @@ const writeEach = async <Format extends string>(
 export const sayUnwritten = (failures: readonly unknown[], stderr: StreamTraits): void => {
   for (const failure of failures) {
     process.exitCode ||= exitCodeFor(failure)
-    process.stderr.write(describeError(failure, [], stderr))
+    process.stderr.write(formatCommandError(failure, [], stderr))
   }
 }
 

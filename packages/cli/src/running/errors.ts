@@ -40,7 +40,7 @@ export const explainLostDirectory = (error: unknown): unknown =>
     : error
 
 /** The error message for stderr: code, title, what happened, and what to do. With `commandIds`, invalid usage leads to the help of the command. */
-export const describeError = (
+export const formatCommandError = (
   error: unknown,
   argv: readonly string[],
   stream: StreamTraits,

@@ -3,7 +3,7 @@ import { inspect } from 'node:util'
 import { PreflightError } from '@restate-preflight/core'
 import { errorCodes } from '@restate-preflight/core/host'
 import { exitCodes } from '@restate-preflight/engine'
-import { describeError } from './errors.ts'
+import { formatCommandError } from './errors.ts'
 import { isCommandRunning } from '../processes/run-command.ts'
 import { strayErrors } from '../plugins/stray-errors.ts'
 import { standardStreams } from '../output/streams.ts'
@@ -19,7 +19,7 @@ export const exitOnUncaughtErrors = (argv: readonly string[]): (() => void) => {
     if (hasResult) return
     const kind = strayErrors.add()
     if (kind !== 'repeated')
-      process.stderr.write(describeError(explained(error), argv, standardStreams().stderr))
+      process.stderr.write(formatCommandError(explained(error), argv, standardStreams().stderr))
     if (kind === 'fatal' && !isCommandRunning()) process.exit(process.exitCode || exitCodes.internal)
   }
   process.on('uncaughtException', end)
@@ -52,7 +52,7 @@ export const reportEarlyExit = (argv: readonly string[]): (() => void) => {
       fix: 'If a plugin calls `process.exit()`, as the lines below show, remove the call.',
     })
     process.exitCode = exitCodes.internal
-    writeSync(process.stderr.fd, describeError(error, argv, standardStreams().stderr))
+    writeSync(process.stderr.fd, formatCommandError(error, argv, standardStreams().stderr))
   }
   process.on('exit', onExit)
   return () => process.off('exit', onExit)

@@ -116,7 +116,7 @@ export const shownServe = ({ serve = {} }: Config): object => ({
 const withoutPath = (url: string): string => `${URL.parse(url)?.origin ?? ''}/***`
 
 /** A replacer for `JSON.stringify`. Options of checks and collectors may contain secrets, and so may URLs. */
-export const withoutSecrets = (name: string, value: unknown): unknown => {
+export const hideSecretSettings = (name: string, value: unknown): unknown => {
   if (name === 'headers' && typeof value === 'object' && value !== null)
     return Object.fromEntries(Object.keys(value).map((header) => [header, '***']))
   if (name === 'options') return maskData(value)
@@ -128,6 +128,6 @@ export const withoutSecrets = (name: string, value: unknown): unknown => {
 
 const row = (name: string, value: unknown, origin: string): PrintedSetting => [
   name,
-  value === null || value === undefined ? 'not set' : JSON.stringify(value, withoutSecrets),
+  value === null || value === undefined ? 'not set' : JSON.stringify(value, hideSecretSettings),
   origin,
 ]

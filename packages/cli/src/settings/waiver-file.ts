@@ -10,14 +10,17 @@ import {
 } from '@restate-preflight/config'
 
 /** The waiver file that commands read and change. */
-export interface WaiverFile {
+export interface EditedWaiverFile {
   readonly path: string
   /** The file name for messages. */
   readonly label: string
 }
 
 /** The waiver file from `--waivers` or the configuration, or the one next to the configuration. It may not exist yet. */
-export const waiverFileOf = ({ directory, origin }: LoadedConfig, { waivers }: Settings): WaiverFile => {
+export const waiverFileOf = (
+  { directory, origin }: LoadedConfig,
+  { waivers }: Settings,
+): EditedWaiverFile => {
   const cwd = process.cwd()
   const path = waiversPath({ cwd, directory, origin, file: waivers }) ?? resolve(directory, waiversFileName)
   return { path, label: shortPath(path, cwd) }
@@ -28,6 +31,6 @@ export const waiverFileOf = ({ directory, origin }: LoadedConfig, { waivers }: S
  * @throws PreflightError RP1013 if it exists but cannot be read.
  */
 export const readWaiverFile = (
-  { path, label }: WaiverFile,
+  { path, label }: EditedWaiverFile,
   decode?: (bytes: Uint8Array) => string,
 ): string => (hasEntry(path) ? readWaiversText(path, label, decode) : '')

@@ -1,13 +1,13 @@
 import type { CallError, CallGroup, CallState, Deployment, UnmovedCalls } from '@restate-preflight/core/model'
 import type { CountRow, GroupRow } from './counts.ts'
-import type { Waits } from './ended-waits.ts'
+import type { WaitColumns } from './ended-waits.ts'
 import { errorText } from './error-text.ts'
-import { earlierDeployment, type FailingRow, isFailing, messageOf, stepOf } from './failures.ts'
+import { earlierDeployment, type FailingRow, isFailing, readLastError, stepOf } from './failures.ts'
 import { results } from './outcome-queries.ts'
 import { spreadIn } from './quick-durations.ts'
 
 /** A row of `openQuery`. */
-export interface OpenRow extends GroupRow, FailingRow, Waits {
+export interface OpenRow extends GroupRow, FailingRow, WaitColumns {
   readonly state: UnmovedCalls['state'] | 'retrying' | 'paused' | 'in-step' | 'waiting'
   readonly example: string
   readonly lock?: string
@@ -68,7 +68,7 @@ export const callGroupsIn = (
     const { state, lock, blocked_on: limit, resumed } = row
     // Until the service answers, nothing shows that a further attempt has got past the error.
     const isUnanswered = state === 'running' && row.deployment === undefined
-    const message = isFailing(row) || isUnanswered ? messageOf(row) : undefined
+    const message = isFailing(row) || isUnanswered ? readLastError(row) : undefined
     if (isFailing(row) && message === undefined) return []
     const failedOn = isFailing(row) ? earlierDeployment(row, deployments) : undefined
     return {

@@ -1,4 +1,4 @@
-import { rowsToRead, type Sample } from './sample.ts'
+import { rowsToRead, type CallSample } from './sample.ts'
 
 /**
  * The status of a row of `joinCallTables`. The view `sys_invocation` has one too, but no query may use it: during an upgrade to
@@ -8,11 +8,11 @@ export const callStatus = `CASE WHEN status = 'inboxed' THEN 'pending' WHEN stat
         WHEN in_flight THEN 'running' WHEN retry_count > 0 THEN 'backing-off' ELSE 'ready' END`
 
 /** The stored calls as `c`, each with what the invoker knows about it as `s`. Restate keeps the left side of a join in memory. */
-export const joinCallTables = (sample: Sample | undefined, onlyOpen: boolean): string =>
+export const joinCallTables = (sample: CallSample | undefined, onlyOpen: boolean): string =>
   `sys_invocation_state s RIGHT JOIN ${rowsToRead('sys_invocation_status', sample, onlyOpen)} c ON c.id = s.id`
 
 /** A table of calls with their ID, their status and these columns. With a sample, it has only the open calls. */
-export const selectCalls = (columns: string, sample?: Sample): string =>
+export const selectCalls = (columns: string, sample?: CallSample): string =>
   `(SELECT c.id, ${callStatus} AS status, ${columns} FROM ${joinCallTables(sample, true)})`
 
 /** The columns `service`, `handler` and `deployment`. */

@@ -8,7 +8,7 @@ import { isFromFuture } from './future-calls.ts'
 import { results } from './outcome-queries.ts'
 import type { Query } from './query-budget.ts'
 import { type CallRead, findLateGroups } from './read-calls.ts'
-import { amongOpen, type Sample } from './sample.ts'
+import { amongOpen, type CallSample } from './sample.ts'
 
 /** An open call, with the handler, the deployment and the status of its parent. */
 export interface ChildRow extends HandlerRow, Pick<ParentCalls, 'status'> {
@@ -78,7 +78,7 @@ const findDescendants = (
 }
 
 /** Restate keeps the left side of a join in memory. Most delayed sends have a parent that has ended, so they are on the right. */
-export const childrenQuery = (sample?: Sample): string => `-- restate-preflight: children
+export const childrenQuery = (sample?: CallSample): string => `-- restate-preflight: children
   SELECT c.id, p.id AS parent, c.status = 'scheduled' AS is_delayed, service, handler, deployment, p.status
   FROM (SELECT id, status, ${placeColumns} FROM sys_invocation_status
     WHERE ${amongOpen(sample)} AND status IN ('invoked', 'suspended', 'paused')) p

@@ -2,7 +2,7 @@ import { compareText } from '@restate-preflight/core'
 import { countOf, handlerKey, instantOf, roundedSeconds } from '@restate-preflight/core/host'
 import type { InvocationCounts, InvocationStatus, OpenCalls } from '@restate-preflight/core/model'
 import { maxIds, results } from './outcome-queries.ts'
-import { secondsSince, utcMs } from './queries.ts'
+import { measureServerSeconds, utcMs } from './queries.ts'
 
 /** The columns that name a handler and its deployment. */
 export interface HandlerRow {
@@ -70,7 +70,7 @@ export const openCallsIn = (rows: readonly CountRow[]): readonly OpenCalls[] =>
       const { service, handler, deployment = null, status, example = '', now } = first
       const due = same
         .flatMap((row) => [row.first_due, row.last_due])
-        .flatMap((time) => (time === undefined ? [] : 0 - secondsSince(time, now)))
+        .flatMap((time) => (time === undefined ? [] : 0 - measureServerSeconds(time, now)))
       const ids = same.flatMap(({ open_ids: text }) => text?.match(/\S+/g) ?? [])
       return [
         {
@@ -81,7 +81,7 @@ export const openCallsIn = (rows: readonly CountRow[]): readonly OpenCalls[] =>
           example,
           ...(ids.length === countOf(same) && ids.length <= maxIds && { ids: ids.toSorted() }),
           status,
-          oldestSeconds: Math.max(...same.map(({ created }) => secondsSince(created, now))),
+          oldestSeconds: Math.max(...same.map(({ created }) => measureServerSeconds(created, now))),
           maxIdleSeconds: secondsOf(Math.max(...same.map(({ first_ms: ms }) => ms))),
           minIdleSeconds: lastOf(same),
           lastDueInSeconds: status === 'scheduled' && due.length > 0 ? Math.max(...due) : null,

@@ -1,8 +1,8 @@
 import { handlerKey } from '@restate-preflight/core/host'
 import type { DeadlockedCalls, Service } from '@restate-preflight/core/model'
-import { queries, secondsSince } from './queries.ts'
+import { adminQueries, measureServerSeconds } from './queries.ts'
 import type { Query } from './query-budget.ts'
-import type { Sample } from './sample.ts'
+import type { CallSample } from './sample.ts'
 
 /** A row of `queries.waits`: a call with its caller and, if the call is queued, one call that has started on its key. */
 export type WaitRow = { readonly id: string; readonly caller: string } & (
@@ -32,10 +32,10 @@ const [maxWaits, batchSize] = [5_000, 200]
 export const readDeadlocks = async (
   query: Query,
   services: readonly Service[],
-  { isComplete = false, sample }: { readonly isComplete?: boolean; readonly sample?: Sample | undefined },
+  { isComplete = false, sample }: { readonly isComplete?: boolean; readonly sample?: CallSample | undefined },
 ): Promise<readonly DeadlockedCalls[]> => {
   const suspects = inCycles(
-    await query<WaitRow>(queries.waits(isComplete ? Infinity : maxWaits, sample)),
+    await query<WaitRow>(adminQueries.waits(isComplete ? Infinity : maxWaits, sample)),
     services,
   )
   const callers = [...new Set(suspects.map(({ caller }) => caller))].slice(
@@ -45,8 +45,8 @@ export const readDeadlocks = async (
   const callees = new Set<string>()
   const idleSeconds = new Map<string, number>()
   for (let from = 0; from < callers.length; from += batchSize) {
-    for (const row of await query<CallerRow>(queries.callees(callers.slice(from, from + batchSize)))) {
-      idleSeconds.set(row.caller, secondsSince(row.since, row.now))
+    for (const row of await query<CallerRow>(adminQueries.callees(callers.slice(from, from + batchSize)))) {
+      idleSeconds.set(row.caller, measureServerSeconds(row.since, row.now))
       for (const id of row.callees ?? []) callees.add(id)
     }
   }

@@ -2,7 +2,7 @@ import { sqlText } from '@restate-preflight/core/host'
 import type { Query } from './query-budget.ts'
 
 /** What a row of running calls says about their waits. */
-export interface Waits {
+export interface WaitColumns {
   /** Whether the SDK has reported a wait. Restate keeps that report after the wait has ended, until the next step. */
   readonly waits?: boolean
   /** Some of the calls with such a report. */
@@ -18,7 +18,7 @@ export const waitingColumn = (waits: string): string =>
   `array_slice(array_agg(id) FILTER (WHERE ${waits}), 1, ${perRow}) AS waiting`
 
 /** The rows whose calls do not really wait: their wait has ended, or it is for a step of their own. Earlier rows are looked at first. */
-export const falseWaitsIn = async <Row extends Waits>(
+export const falseWaitsIn = async <Row extends WaitColumns>(
   rows: readonly Row[],
   query: Query,
 ): Promise<ReadonlyMap<Row, 'running' | 'in-step'>> => {

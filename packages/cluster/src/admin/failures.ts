@@ -55,7 +55,7 @@ export const failingCallsIn = (
   return rows.map((row) => {
     const { service, handler, deployment = null, count, example } = row
     const [message, kind, failedOn] = [
-      messageOf(row),
+      readLastError(row),
       kindOf(row),
       earlierDeployment(row, context.deployments),
     ]
@@ -105,7 +105,7 @@ const merged = (older: FailingRow, newer: FailingRow): FailingRow => {
   }
 }
 
-const isVague = (row: FailingRow): boolean => vagueError.test(messageOf(row) ?? '')
+const isVague = (row: FailingRow): boolean => vagueError.test(readLastError(row) ?? '')
 
 const isPolling = (
   { state, code, error_status: status = 500 }: FailingRow,
@@ -130,7 +130,7 @@ const isRecovering = (row: FailingRow, successes: readonly CountRow[], nowMs: nu
 }
 
 /** The text of the last error; undefined if an operator has paused a call without one. */
-export const messageOf = ({
+export const readLastError = ({
   escaped_message: escaped,
   last_failure: failure,
 }: FailingRow): string | undefined => (escaped === undefined ? failure : unescaped(escaped))
@@ -165,7 +165,7 @@ const kinds: readonly (readonly [code: string, text: RegExp, DeploymentFailure])
  */
 const kindsIn = (rows: readonly FailingRow[], hidesRefusals: boolean) => {
   const ownKind = (row: FailingRow) => {
-    const text = messageOf(row)?.replace(/error when calling '\S*'/, '') ?? ''
+    const text = readLastError(row)?.replace(/error when calling '\S*'/, '') ?? ''
     return kinds.find(([code, pattern]) => code === row.code && pattern.test(text))?.[2]
   }
   const clear = Map.groupBy(
@@ -182,7 +182,7 @@ const kindsIn = (rows: readonly FailingRow[], hidesRefusals: boolean) => {
 /** Where calls without a pin, or calls that were moved, have failed, unless that is the latest deployment of their service. Null if it was removed. */
 export const earlierDeployment = (row: FailingRow, all: readonly Deployment[]): string | null | undefined => {
   const { service, deployment, attempted, attempted_on: id } = row
-  if (attempted === undefined || messageOf(row) === undefined) return undefined
+  if (attempted === undefined || readLastError(row) === undefined) return undefined
   const own = all.filter(({ services }) => services.includes(service))
   const latestAt = (ms: number) => own.findLast(({ createdAt }) => Date.parse(createdAt) <= ms)
   if (deployment !== undefined) {
@@ -191,7 +191,7 @@ export const earlierDeployment = (row: FailingRow, all: readonly Deployment[]): 
     return wasMoved ? (first?.id ?? null) : undefined
   }
   // An attempt to connect can begin before a registration, and fail after it.
-  const named = maskAddress(/error when calling '(\S*)'/.exec(messageOf(row) ?? '')?.[1] ?? '')
+  const named = maskAddress(/error when calling '(\S*)'/.exec(readLastError(row) ?? '')?.[1] ?? '')
   const used =
     id === undefined
       ? (own.findLast(({ address }) => address === named) ?? latestAt(utcMs(attempted)))

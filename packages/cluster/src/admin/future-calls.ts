@@ -3,9 +3,9 @@ import { clockToleranceSeconds, type FutureCalls } from '@restate-preflight/core
 import { placeColumns, retentionColumn } from './call-rows.ts'
 import type { CountRow, HandlerRow } from './counts.ts'
 import { results } from './outcome-queries.ts'
-import { secondsSince, utcMs } from './queries.ts'
+import { measureServerSeconds, utcMs } from './queries.ts'
 import type { CallRead } from './read-calls.ts'
-import { amongOpen, type Sample } from './sample.ts'
+import { amongOpen, type CallSample } from './sample.ts'
 
 interface FutureRow extends HandlerRow {
   readonly has_started: boolean
@@ -32,7 +32,7 @@ export const readFutureCalls = async ({
     count: row.count,
     example: row.example,
     dueAt: instantOf(utcMs(row.due)),
-    dueInSeconds: -secondsSince(row.due, row.now),
+    dueInSeconds: -measureServerSeconds(row.due, row.now),
     haveStarted: row.has_started,
     queued: row.queued,
     ...(row.lacks_journal && { lacksJournal: true }),
@@ -47,12 +47,14 @@ export const isFromFuture = ({
   last_created: last = created,
   now,
 }: CountRow): boolean =>
-  result === results.open && status !== 'scheduled' && secondsSince(last, now) < -clockToleranceSeconds
+  result === results.open &&
+  status !== 'scheduled' &&
+  measureServerSeconds(last, now) < -clockToleranceSeconds
 
 const soon = `now() + INTERVAL '${clockToleranceSeconds} seconds'`
 
 /** While the clock of a leader is still ahead, its calls look the same, but run. Only the scheduler shows that a queue waits for a time. */
-export const futureQuery = (sample: Sample | undefined): string => `-- restate-preflight: future
+export const futureQuery = (sample: CallSample | undefined): string => `-- restate-preflight: future
   WITH held AS (
     SELECT c.id, ${placeColumns}, c.status = 'invoked' AS has_started, ${retentionColumn}, created_at > ${soon} AS is_future,
       greatest(created_at, due) AS due, count(CASE WHEN created_at <= ${soon} AND c.status = 'inboxed' THEN target_service_key END)

@@ -3,7 +3,7 @@ import { type CountRow, secondsOf } from './counts.ts'
 import { errorText } from './error-text.ts'
 import { cancellations, results } from './outcome-queries.ts'
 import type { CallRead } from './read-calls.ts'
-import { rowsToRead, type Sample } from './sample.ts'
+import { rowsToRead, type CallSample } from './sample.ts'
 
 /** The loops of delayed calls that have ended with an error. The query is only sent if the counts show such a call. */
 export const readStoppedLoops = async ({
@@ -27,7 +27,7 @@ export const readStoppedLoops = async ({
 }
 
 /** Finds the delayed calls that a target has sent to itself and that have failed, if that target has no later or open call. */
-export const loopsQuery = (sample: Sample | undefined): string => {
+export const loopsQuery = (sample: CallSample | undefined): string => {
   const calls = rowsToRead('sys_invocation_status', sample, false)
   return `-- restate-preflight: loops
     WITH failed AS (

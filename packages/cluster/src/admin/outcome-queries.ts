@@ -4,7 +4,7 @@ import { callStatus, joinCallTables, retentionColumn } from './call-rows.ts'
 import { waitingColumn } from './ended-waits.ts'
 import { maxRows } from './queries.ts'
 import { quickColumn, quickCounters } from './quick-durations.ts'
-import { rowsToRead, type Sample, weighted } from './sample.ts'
+import { rowsToRead, type CallSample, selectWeightedCalls } from './sample.ts'
 
 /** The period for which reports count calls. */
 export const windowSeconds = 900
@@ -18,7 +18,7 @@ export const vagueError = /closed request stream|connection is closed/
 
 /** Which calls the queries read. */
 export interface CallScope {
-  readonly sample: Sample | undefined
+  readonly sample: CallSample | undefined
   /** As in `CollectOptions`. */
   readonly services?: readonly string[] | undefined
   /** No row has calls from both sides of one of these times, which are in milliseconds since the epoch. */
@@ -40,7 +40,7 @@ export const countsQuery = (scope: CallScope): string => `-- restate-preflight: 
       SELECT *, ${nowMs} - changed AS age, coalesce(ended, ${nowMs}) - started AS took,
         CASE WHEN ended IS NULL THEN ${results.open} WHEN failure IS NULL THEN ${results.succeeded}
           WHEN failure IN (${cancellations}) THEN ${results.cancelled} ELSE ${results.failed} END AS result
-      FROM ${weighted(callsIn(scope, false), scope.sample)} WHERE ${countsEnded(scope)} OR ended IS NULL
+      FROM ${selectWeightedCalls(callsIn(scope, false), scope.sample)} WHERE ${countsEnded(scope)} OR ended IS NULL
     ), bins AS (
       SELECT service, handler, deployment, status, invoked_by, caller, result, is_sampled, retention,
         CASE WHEN result = ${results.open} THEN ${periods.recent} WHEN age >= ${windowSeconds * 1_000} THEN ${periods.earlier}

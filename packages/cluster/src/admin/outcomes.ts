@@ -14,7 +14,7 @@ import { type CountRow, type HandlerRow, isSuccess, lastOf, secondsOf, successes
 import { errorText } from './error-text.ts'
 import { isFailing } from './failures.ts'
 import { periods, results } from './outcome-queries.ts'
-import { secondsSince } from './queries.ts'
+import { measureServerSeconds } from './queries.ts'
 
 /** The sums for each handler and deployment whose calls have ended, fail or do not move. Custom checks read them, and the judge does not. */
 export const outcomesIn = (
@@ -67,7 +67,10 @@ export const outcomesIn = (
 export const openCallersIn = (counts: readonly CountRow[]): Pick<CallOutcomes, 'openCallers'> => {
   const open = counts
     .filter(({ result }) => result === results.open)
-    .map((row) => ({ ...row, last_ms: secondsSince(row.last_created ?? row.created, row.now) * 1_000 }))
+    .map((row) => ({
+      ...row,
+      last_ms: measureServerSeconds(row.last_created ?? row.created, row.now) * 1_000,
+    }))
   const openCallers = [...Map.groupBy(open, handlerKey)]
     .sort(([a], [b]) => compareText(a, b))
     .flatMap(([, rows]) =>

@@ -1,7 +1,7 @@
 import { roundedSeconds, sqlText } from '@restate-preflight/core/host'
 import { placeColumns, selectCalls, waitsColumn } from './call-rows.ts'
 import { waitingColumn } from './ended-waits.ts'
-import { amongOpen, type Sample } from './sample.ts'
+import { amongOpen, type CallSample } from './sample.ts'
 
 /** The most rows that a query for counts may return. */
 export const maxRows = 50_000
@@ -10,9 +10,9 @@ export const maxRows = 50_000
  * The SQL that looks for causes; `outcome-queries.ts` has the counts. The server aggregates, and no query selects keys, state or payloads. Each query returns the clock of
  * the server, so that ages do not depend on the clock of this machine. Its first line identifies it in logs and for simulated clusters.
  */
-export const queries = {
+export const adminQueries = {
   /** Only sent if calls wait for a slot. */
-  stalled: (showsWaits: boolean, sample?: Sample): string => `-- restate-preflight: stalled
+  stalled: (showsWaits: boolean, sample?: CallSample): string => `-- restate-preflight: stalled
     SELECT service, handler, deployment, waits, date_trunc('second', modified_at) AS second,
       count(*) AS count, min(id) AS example, max(modified_at) AS since, now() AS now, ${waitingColumn('waits')}
     FROM ${selectCalls(`${placeColumns}, modified_at, ${waitsColumn(showsWaits)}`, sample)}
@@ -34,7 +34,7 @@ export const queries = {
     FROM ${selectCalls('target_service_name, modified_at')} WHERE status = 'ready' GROUP BY 1 ORDER BY 1`,
 
   /** Partitions move to the scheduler one by one. It also delays calls on purpose, for limits that the user has set. */
-  blocked: (sample?: Sample): string => `-- restate-preflight: blocked
+  blocked: (sample?: CallSample): string => `-- restate-preflight: blocked
     SELECT target_service_name AS service, count(*) AS count, min(modified_at) AS since, now() AS now
     FROM (SELECT id AS queue FROM sys_scheduler WHERE blocked_on = 'invoker-concurrency') s
     RIGHT JOIN ${selectCalls('target_service_name, modified_at, vqueue_id', sample)} i ON i.vqueue_id = s.queue
@@ -42,7 +42,7 @@ export const queries = {
     GROUP BY 1 ORDER BY 1`,
 
   /** Open calls whose caller is open too, with the calls that have started on the key that they wait for. */
-  waits: (limit: number, sample?: Sample): string => `-- restate-preflight: waits
+  waits: (limit: number, sample?: CallSample): string => `-- restate-preflight: waits
     WITH open AS (SELECT * FROM sys_invocation_status WHERE ${amongOpen(sample)}), started AS (
       SELECT id, target_service_name AS service, target_service_key AS key, target_handler_name AS handler,
         pinned_deployment_id AS deployment
@@ -70,7 +70,8 @@ export const queries = {
 } as const
 
 /** The seconds from a time of the server until its `now()`, which has no time zone. Negative for a time in the future. */
-export const secondsSince = (time: string, now: string): number => roundedSeconds(utcMs(now) - utcMs(time))
+export const measureServerSeconds = (time: string, now: string): number =>
+  roundedSeconds(utcMs(now) - utcMs(time))
 
 /** A time of the server in milliseconds since the epoch. */
 export const utcMs = (time: string): number => {

@@ -8,7 +8,7 @@ import { once } from './once.ts'
 import { type CallScope, countsQuery, openQuery } from './outcome-queries.ts'
 import { utcMs } from './queries.ts'
 import type { Query } from './query-budget.ts'
-import { chooseSample, deeperFactor, maxScanned, retainedIn, type Sample } from './sample.ts'
+import { chooseSample, deeperFactor, maxScanned, retainedIn, type CallSample } from './sample.ts'
 import { readTimers } from './timers.ts'
 
 /** What to read, and from which server. */
@@ -16,13 +16,13 @@ export interface CallSource extends Pick<CollectOptions, 'release' | 'services'>
   readonly query: Query
   readonly version: string
   readonly deployments: readonly Deployment[]
-  readonly scopeOf: (sample: Sample | undefined) => CallScope
+  readonly scopeOf: (sample: CallSample | undefined) => CallScope
 }
 
 /** The counts of the calls, and the details of open calls if the counts show some that may be stuck. */
 export interface CallRead {
   readonly source: CallSource
-  readonly sample: Sample | undefined
+  readonly sample: CallSample | undefined
   readonly counts: readonly CountRow[]
   /** The time of the counts, from which the ages of later queries are measured too. It is 0 without any calls. */
   readonly nowMs: number
@@ -30,7 +30,7 @@ export interface CallRead {
 }
 
 /** Reads all calls, or those of a sample. */
-export const readCalls = async (source: CallSource, sample?: Sample): Promise<CallRead> => {
+export const readCalls = async (source: CallSource, sample?: CallSample): Promise<CallRead> => {
   const { query, scopeOf } = source
   const counts = withEstimates(await query<CountRow>(countsQuery(scopeOf(sample))), sample)
   const nowMs = counts[0] === undefined ? 0 : utcMs(counts[0].now)
@@ -102,7 +102,7 @@ export const idleIn = (
   )
 
 /** The rows with estimates that add up to the ended calls which Restate counts for each service. */
-const withEstimates = (rows: readonly CountRow[], sample: Sample | undefined): readonly CountRow[] =>
+const withEstimates = (rows: readonly CountRow[], sample: CallSample | undefined): readonly CountRow[] =>
   sample === undefined
     ? rows
     : [...Map.groupBy(rows, ({ service }) => service)].flatMap(([service, own]) => {

@@ -17,12 +17,12 @@ import { once } from './once.ts'
 import { type CallScope, windowSeconds } from './outcome-queries.ts'
 import { openCallersIn, outcomesIn } from './outcomes.ts'
 import { withPositions } from './positions.ts'
-import { maxRows, queries } from './queries.ts'
+import { maxRows, adminQueries } from './queries.ts'
 import { owedMs } from './query-budget.ts'
 import { type CallRead, idleIn, readCalls, readGroups, sampleCalls } from './read-calls.ts'
 import { deploymentsIn, registeredServicesIn, subscriptionsIn } from './registry.ts'
 import { readRegistryViews } from './registry-views.ts'
-import { amountOfCalls, maxScanned, retainedIn, type Sample } from './sample.ts'
+import { amountOfCalls, maxScanned, retainedIn, type CallSample } from './sample.ts'
 import { readStalled, type SlotRow, withoutSlotIn } from './slots.ts'
 
 /** A function for each fact about services. Requests that several of them need are sent once. */
@@ -60,7 +60,7 @@ export const withPartitionsAnswer = (
   api: AdminApi,
   signal: AbortSignal,
 ): Promise<AdminApi> =>
-  client.query(queries.partitions, AbortSignal.any([signal, AbortSignal.timeout(simpleQueryMs)])).then(
+  client.query(adminQueries.partitions, AbortSignal.any([signal, AbortSignal.timeout(simpleQueryMs)])).then(
     () => ({ ...api, partitionsAnswer: true }),
     () => api,
   )
@@ -93,7 +93,7 @@ export const serviceReads = (
       release?.since ?? [],
       release?.splits ?? [],
     ].flat()
-    const scopeOf = (sample: Sample | undefined): CallScope => ({
+    const scopeOf = (sample: CallSample | undefined): CallScope => ({
       hasScheduler,
       splits: [...new Set(times.map(Date.parse))],
       sample,
@@ -120,9 +120,11 @@ export const serviceReads = (
     (await idle('ready', 'pending')).length === 0 ||
     !(await counts()).some(({ status }) => status === 'running')
       ? []
-      : (await query<SlotRow>(hasScheduler ? queries.blocked((await read()).sample) : queries.ready)).map(
-          withoutSlotIn,
-        ),
+      : (
+          await query<SlotRow>(
+            hasScheduler ? adminQueries.blocked((await read()).sample) : adminQueries.ready,
+          )
+        ).map(withoutSlotIn),
   )
   return {
     adminApi: async () => api,

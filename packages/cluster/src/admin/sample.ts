@@ -12,7 +12,7 @@ export const deeperFactor = 4
 const focusFactor = 16
 
 /** The calls that are read in place of all: those with some partition keys, and all open calls. Restate finds both without a scan. */
-export interface Sample {
+export interface CallSample {
   /** `weight`: how many ended calls each one in the queue stands for. */
   readonly queues: readonly { readonly service: string; readonly key: string; readonly weight: number }[]
   readonly openIds: readonly string[]
@@ -42,7 +42,7 @@ export const amountOfCalls = async (
 }
 
 /** Chooses a sample with an equal part of each service. Undefined if too many calls are open to name them. Needs Restate 1.8. */
-export const chooseSample = async (query: Query, plan: SamplePlan): Promise<Sample | undefined> => {
+export const chooseSample = async (query: Query, plan: SamplePlan): Promise<CallSample | undefined> => {
   const size = plan.isDeeper ? deeperFactor : 1
   const open = await query<{ readonly id: string }>(openIdsQuery)
   if (open.length > maxOpenCalls) return undefined
@@ -74,12 +74,12 @@ export const chooseSample = async (query: Query, plan: SamplePlan): Promise<Samp
 
 /** The ended calls of these services, by default of all. */
 export const retainedIn = (
-  { retained }: Sample,
+  { retained }: CallSample,
   services: readonly string[] = [...retained.keys()],
 ): number => services.reduce((sum, service) => sum + (retained.get(service) ?? 0), 0)
 
 /** These calls with the column `weight`. */
-export const weighted = (calls: string, sample: Sample | undefined): string => {
+export const selectWeightedCalls = (calls: string, sample: CallSample | undefined): string => {
   const values = new Map(sample?.queues.map(({ key, weight }) => [BigInt(key), weight.toFixed(2)]))
   if (values.size === 0) return `(SELECT *, 1 AS weight FROM ${calls})`
   const cases = [...Map.groupBy(values.keys(), (key) => values.get(key))].map(
@@ -89,11 +89,11 @@ export const weighted = (calls: string, sample: Sample | undefined): string => {
 }
 
 /** A condition that keeps a query for open calls from scanning the ended ones. */
-export const amongOpen = (sample: Sample | undefined): string =>
+export const amongOpen = (sample: CallSample | undefined): string =>
   sample === undefined ? 'true' : among('id', sample.openIds.map(sqlText))
 
 /** The rows of a table for the calls that are read, with the column `is_sampled`. */
-export const rowsToRead = (table: string, sample: Sample | undefined, onlyOpen: boolean): string => {
+export const rowsToRead = (table: string, sample: CallSample | undefined, onlyOpen: boolean): string => {
   if (sample === undefined) return `(SELECT *, true AS is_sampled FROM ${table})`
   const isSampled = among(
     'partition_key',

@@ -1,10 +1,10 @@
 import { instantOf } from '@restate-preflight/core/host'
 import type { CallsWithoutSlot, StalledCalls } from '@restate-preflight/core/model'
 import type { HandlerRow } from './counts.ts'
-import { falseWaitsIn, type Waits } from './ended-waits.ts'
-import { queries, secondsSince, utcMs } from './queries.ts'
+import { falseWaitsIn, type WaitColumns } from './ended-waits.ts'
+import { adminQueries, measureServerSeconds, utcMs } from './queries.ts'
 import type { Query } from './query-budget.ts'
-import type { Sample } from './sample.ts'
+import type { CallSample } from './sample.ts'
 
 /** A row of `queries.ready` and `queries.blocked`. */
 export interface SlotRow {
@@ -15,23 +15,23 @@ export interface SlotRow {
 }
 
 /** A row of `queries.stalled`. */
-interface StalledRow extends SlotRow, HandlerRow, Waits {
+interface StalledRow extends SlotRow, HandlerRow, WaitColumns {
   readonly example: string
 }
 
 export const withoutSlotIn = ({ service, count, since, now }: SlotRow): CallsWithoutSlot => ({
   service,
   count,
-  oldestSeconds: secondsSince(since, now),
+  oldestSeconds: measureServerSeconds(since, now),
 })
 
 /** The running calls without progress. */
 export const readStalled = async (
   query: Query,
   showsWaits: boolean,
-  sample: Sample | undefined,
+  sample: CallSample | undefined,
 ): Promise<readonly StalledCalls[]> => {
-  const rows = await query<StalledRow>(queries.stalled(showsWaits, sample))
+  const rows = await query<StalledRow>(adminQueries.stalled(showsWaits, sample))
   const hanging = await falseWaitsIn(
     rows.toSorted((a, b) => utcMs(a.since) - utcMs(b.since)),
     query,
@@ -49,6 +49,6 @@ const stalledIn = (row: StalledRow): StalledCalls => ({
   count: row.count,
   example: row.example,
   since: instantOf(utcMs(row.since)),
-  idleSeconds: secondsSince(row.since, row.now),
+  idleSeconds: measureServerSeconds(row.since, row.now),
   isWaiting: row.waits === true,
 })

@@ -1,7 +1,7 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import type { DelayedSends, StoredCalls } from '@restate-preflight/core/host'
 import type { AdminClient } from './admin-client.ts'
-import { secondsSince } from './queries.ts'
+import { measureServerSeconds } from './queries.ts'
 import { rowsOf } from './read-services.ts'
 
 /**
@@ -35,7 +35,7 @@ export const readDelayedSends = async (
     service,
     handler,
     count,
-    newestSeconds: Math.max(secondsSince(newest, now), 0),
+    newestSeconds: Math.max(measureServerSeconds(newest, now), 0),
   }))
 }
 

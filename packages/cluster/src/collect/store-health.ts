@@ -3,7 +3,7 @@ import type { StoreHealth } from '@restate-preflight/core/model'
 import type { SnapshotMembers } from './members.ts'
 import { needsWriteCounts } from './write-counts.ts'
 import { request } from '../http/request.ts'
-import { startOf } from '../probes/ingress-client.ts'
+import { readBodyStart } from '../probes/ingress-client.ts'
 import type { Collection } from './collection.ts'
 import { readSettings } from './settings.ts'
 
@@ -62,7 +62,7 @@ export const askHealth = async (
   const result = await request(
     { protocol, host: hostname.replaceAll(/^\[|\]$/g, ''), port, path, agent: false },
     { timeoutMs: 3_000, connect: { timeoutMs: 1_000, includesTls: true }, signal },
-    startOf,
+    readBodyStart,
   )
   if (!result.ok) return 'unknown'
   meter.sent('local-read')

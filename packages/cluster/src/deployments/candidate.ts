@@ -54,7 +54,7 @@ const invalid = (text: string, reason: string): PreflightError => {
 }
 
 /** A text of a server without secrets. Errors repeat the URL, and an endpoint or a proxy can repeat the headers. */
-export const withoutSecrets = (text: string, { address, headers = {} }: Candidate, token = ''): string => {
+export const maskServerText = (text: string, { address, headers = {} }: Candidate, token = ''): string => {
   const { password = '', search = '' } = URL.parse(address) ?? {}
   const values = Object.values(headers).flatMap((value) => [value, value.replace(/^\w+ /, '')])
   const withoutSent = [token, password, search.slice(1), ...values]

@@ -2,7 +2,7 @@ import { PreflightError } from '@restate-preflight/core'
 import { formatDuration, messageOf } from '@restate-preflight/core/host'
 import { Client } from 'undici'
 import { alsoTrusting } from '../tls.ts'
-import { type Candidate, withoutSecrets } from './candidate.ts'
+import { type Candidate, maskServerText } from './candidate.ts'
 import { parseManifest, type UncheckedManifest } from './manifest.ts'
 
 const accept = [2, 3, 4]
@@ -28,7 +28,7 @@ export const discover = async (
 ): Promise<UncheckedManifest> => {
   const { address, shown, headers } = candidate
   const failure = (reason: string, cause: Attempt = {}) =>
-    new PreflightError('RP4030', withoutSecrets(reason, candidate), { target: shown, cause })
+    new PreflightError('RP4030', maskServerText(reason, candidate), { target: shown, cause })
   if (address.startsWith('arn:')) throw failure('only Restate can call a Lambda function')
   const { origin, pathname } = new URL(address)
   const path = `${pathname.replace(/\/$/, '')}/discover`

@@ -2,7 +2,7 @@ import type { Manifest, RegistrationOutcome } from '@restate-preflight/core/host
 import { jsonOf } from '../admin/admin-client.ts'
 import { openExchange, type AdminReply } from '../http/exchange.ts'
 import type { AdminEndpoint } from '../options.ts'
-import { type Candidate, withoutSecrets } from './candidate.ts'
+import { type Candidate, maskServerText } from './candidate.ts'
 import { discoveredIn, type RawRegistered } from './contracts.ts'
 
 export type DryRun =
@@ -20,7 +20,7 @@ export const dryRun = async (
 ): Promise<DryRun> => {
   using exchange = openExchange(endpoint)
   const reply = await exchange.send('/deployments', bodyOf(candidate), signal)
-  const hidden = (text: string) => withoutSecrets(text, candidate, endpoint.token)
+  const hidden = (text: string) => maskServerText(text, candidate, endpoint.token)
   const refusal = refusalIn(reply, hidden)
   if (refusal !== null) return refusal
   const shown = reply.status < 300 ? reply : { ...reply, text: hideMessage(reply.text, hidden) }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { refusalsOf } from './manifest-refusals.ts'
+import { listManifestRefusals } from './manifest-refusals.ts'
 
 const manifest = (handler: object = {}, service: object = {}, endpoint: object = {}) => ({
   protocolMode: 'BIDI_STREAM',
@@ -43,7 +43,7 @@ it.each<[string, object]>([
   ['# has an invalid pattern', input({ ...draft7, pattern: '(?i)a' })],
   ['unknown draft', input({ $schema: 'urn:draft' })],
 ])('finds that %s', (text, json) => {
-  expect(refusalsOf(json, '1.8.1')).toEqual([expect.stringContaining(text)])
+  expect(listManifestRefusals(json, '1.8.1')).toEqual([expect.stringContaining(text)])
 })
 
 it.each([
@@ -53,12 +53,14 @@ it.each([
   input({ ...draft7, enum: [] }),
   input({ $ref: '#/$defs/a%20b', $defs: { 'a b': { pattern: '(?i)(?P<a>x)' }, unused: { $ref: '#/none' } } }),
 ])('accepts manifest %#', (json) => {
-  expect(refusalsOf(json, '1.8.1')).toEqual([])
+  expect(listManifestRefusals(json, '1.8.1')).toEqual([])
 })
 
 it('knows the properties of each version, and leaves those of later ones open', () => {
   const refusedBy = (handler: object) =>
-    ['1.7.12', '1.8.1', '1.10.0'].filter((version) => refusalsOf(manifest(handler), version).length > 0)
+    ['1.7.12', '1.8.1', '1.10.0'].filter(
+      (version) => listManifestRefusals(manifest(handler), version).length > 0,
+    )
   expect(refusedBy({ eagerStateKeysWhitelist: [] })).toEqual(['1.7.12'])
   expect(refusedBy({ future: 1 })).toEqual(['1.7.12', '1.8.1'])
 })

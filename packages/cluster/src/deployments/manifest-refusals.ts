@@ -8,7 +8,7 @@ import { schemaMistakes } from './schema-mistakes.ts'
  * Why a version of Restate refuses a manifest, whatever is registered, as clauses. `npm run proof -- manifests` compares this with real
  * servers.
  */
-export const refusalsOf = (json: unknown, version: string): readonly string[] => {
+export const listManifestRefusals = (json: unknown, version: string): readonly string[] => {
   const { data, error } = schemaFor(version).safeParse(json)
   if (error !== undefined) return error.issues.map(issueText)
   const { minProtocolVersion: min, maxProtocolVersion: max, services } = data

@@ -44,8 +44,8 @@ const defaultTimeoutMs = 13_000
 
 const checked = async ({ json, ...manifest }: UncheckedManifest, { version }: Admin): Promise<Manifest> => {
   // Ajv takes long to load, and a dry run does not need it.
-  const { refusalsOf } = await import('./manifest-refusals.ts')
-  const refusals = refusalsOf(json, version)
+  const { listManifestRefusals } = await import('./manifest-refusals.ts')
+  const refusals = listManifestRefusals(json, version)
   return refusals.length === 0 ? manifest : { ...manifest, refusals }
 }
 

@@ -1,7 +1,7 @@
 import { clusterSubject, facts, type Fact, type Snapshot, PreflightError } from '@restate-preflight/core'
 import { collectedAt, deploymentFacts, factOf, withFacts } from '@restate-preflight/core/host'
 import { openAdminClient, type AdminClient } from '../admin/admin-client.ts'
-import { queries } from '../admin/queries.ts'
+import { adminQueries } from '../admin/queries.ts'
 import { rowsOf } from '../admin/read-services.ts'
 import { recordOf } from '../admin/with-services.ts'
 import { listenerAddress, openListener } from '../listener-address.ts'
@@ -75,7 +75,7 @@ export const adminEndpointIn = async (
 const readAttempts = async (client: AdminClient, signal: AbortSignal): Promise<Record<string, number>> => {
   const rows = await rowsOf<{ readonly deployment: string; readonly count: number }>(
     client,
-    queries.attempts,
+    adminQueries.attempts,
     signal,
   )
   return Object.fromEntries(rows.map(({ deployment, count }) => [deployment, count]))

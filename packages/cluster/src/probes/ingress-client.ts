@@ -49,7 +49,7 @@ export const openIngressClient = (endpoint: IngressEndpoint, limits: ClientLimit
       const result = await request(
         { ...target, path: pathPrefix + path, agent, headers },
         { timeoutMs: limits.answerMs, connect, signal: limits.signal },
-        async (response) => ({ status: response.statusCode ?? 0, body: await startOf(response) }),
+        async (response) => ({ status: response.statusCode ?? 0, body: await readBodyStart(response) }),
       )
       return result.ok ? { kind: 'response', ...result.value } : failureOf(result)
     },
@@ -58,7 +58,7 @@ export const openIngressClient = (endpoint: IngressEndpoint, limits: ClientLimit
 }
 
 /** The first few KiB of a body. */
-export const startOf = async (response: IncomingMessage): Promise<string> => {
+export const readBodyStart = async (response: IncomingMessage): Promise<string> => {
   let body = ''
   for await (const chunk of response.setEncoding('utf8') as AsyncIterable<string>) {
     body += chunk

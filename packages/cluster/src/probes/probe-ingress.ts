@@ -8,7 +8,14 @@ import { endOfRun } from '../transport/session.ts'
 import type { Address } from '../address.ts'
 import type { IngressClient, IngressResponse } from './ingress-client.ts'
 import { invocationIdFor } from './invocation-id.ts'
-import { longestPauseMs, isLimit, mayBeLimit, type Probe, repeatSlowly, type Result } from './slow-probes.ts'
+import {
+  rateLimitPauseMs,
+  isLimit,
+  mayBeLimit,
+  type Probe,
+  repeatSlowly,
+  type Result,
+} from './slow-probes.ts'
 
 /** An open ingress, and what all its requests share. */
 export interface Ingress {
@@ -38,7 +45,7 @@ export const greet = async (ingress: Ingress): Promise<Results | null> => {
   let response = await ask(ingress, '/restate/health')
   // Earlier probes may have used up the limit of a proxy.
   if (mayHaveProxy(ingress) && mayBeLimit(response)) {
-    await pause(ingress, longestPauseMs)
+    await pause(ingress, rateLimitPauseMs)
     response = await ask(ingress, '/restate/health')
   }
   // A proxy may forward only the path of the probes.
@@ -53,7 +60,7 @@ export const greet = async (ingress: Ingress): Promise<Results | null> => {
 const mayHaveProxy = ({ isConfigured = false }: Pick<Ingress, 'isConfigured'>): boolean => isConfigured
 
 /** What a proxy has refused in this read, which no later answer undoes. */
-export const refusalsOf = (ingress: Ingress): Pick<IngressProbes, 'refusals'> => {
+export const listProxyRefusals = (ingress: Ingress): Pick<IngressProbes, 'refusals'> => {
   const { responses } = ingress
   const refusals = responses.filter(mayBeLimit)
   const last = refusals.at(-1)

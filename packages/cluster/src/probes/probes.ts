@@ -34,7 +34,7 @@ import {
   greet,
   notReached,
   probeThrough,
-  refusalsOf,
+  listProxyRefusals,
   type Ingress,
   type Results,
   withoutResults,
@@ -143,7 +143,12 @@ const probeAll = async (
         ingress === null || ids === undefined
           ? (each.results ?? { answered: [], unanswered: [], error: null })
           : await probeThrough(ingress, new Map(ids.map((id) => [id, keys.get(id) ?? 0n])))
-      return { node, address: ingress?.address.url ?? null, ...results, ...(ingress && refusalsOf(ingress)) }
+      return {
+        node,
+        address: ingress?.address.url ?? null,
+        ...results,
+        ...(ingress && listProxyRefusals(ingress)),
+      }
     }),
   )
   const planned = new Set(through.flat())

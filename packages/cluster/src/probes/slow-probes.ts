@@ -15,9 +15,9 @@ export interface Probe {
 }
 
 /** A limit of one request a second has room again after this time. */
-export const longestPauseMs = 1_100
+export const rateLimitPauseMs = 1_100
 /** Each refusal slows the pace by one step. */
-const pausesMs = [150, 550, longestPauseMs]
+const pausesMs = [150, 550, rateLimitPauseMs]
 /** A balancer with a dead backend also lets single probes through, but not several in a row. */
 const answersInRow = 4
 /** One more rules out a proxy that refuses every fifth request. */

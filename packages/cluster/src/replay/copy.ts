@@ -12,7 +12,7 @@ import { readBody } from '../http/body.ts'
 import { replayAnswerIn } from './answer.ts'
 
 /** The copy of a service. It gets neither the token nor the client certificate for the cluster. Redirects are not followed. */
-export interface Copy extends AsyncDisposable {
+export interface ServiceCopy extends AsyncDisposable {
   /** @throws PreflightError RP4035 */
   discover(): Promise<Manifest>
   /** Only after `discover`, which finds out the version of HTTP. Never rejects. */
@@ -25,7 +25,7 @@ export interface Copy extends AsyncDisposable {
 /** The text of a mismatch can quote a payload of the largest journal and its replacement. */
 const maxMiB = 32
 
-export const openCopy = (candidate: Candidate, timeoutMs: number, signal: AbortSignal): Copy => {
+export const openCopy = (candidate: Candidate, timeoutMs: number, signal: AbortSignal): ServiceCopy => {
   const { origin, pathname } = new URL(candidate.address)
   let pool: Pool | undefined
   let sdk = sdkOf(null)

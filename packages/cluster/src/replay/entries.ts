@@ -11,7 +11,7 @@ export interface EntryRow {
 }
 
 /** The frames of a journal with what can be shown of them, or why they cannot be sent as Restate would. */
-export type Entries =
+export type JournalEntries =
   | ({ readonly kind: 'read'; readonly frames: readonly Frame[] } & Pick<
       Journal,
       'steps' | 'hasFailure' | 'hasFiredTimer'
@@ -20,7 +20,7 @@ export type Entries =
 
 export const withoutJournals = 'Restate shows journals only since 1.7'
 
-export const entriesIn = (rows: readonly EntryRow[]): Entries => {
+export const entriesIn = (rows: readonly EntryRow[]): JournalEntries => {
   const sorted = rows.toSorted((a, b) => a.index - b.index)
   if (sorted.length === 0 || sorted.some(({ entry_type }) => entry_type === 'Command: Output'))
     return { kind: 'ended' }
@@ -45,7 +45,7 @@ export const entriesIn = (rows: readonly EntryRow[]): Entries => {
   }
 }
 
-const unreadable = (reason: string): Entries => ({ kind: 'unreadable', reason })
+const unreadable = (reason: string): JournalEntries => ({ kind: 'unreadable', reason })
 
 const stepOf = ({ type, body }: Frame): readonly JournalStep[] => {
   const kind = stepKinds.get(type)

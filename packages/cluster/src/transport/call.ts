@@ -5,7 +5,7 @@ import { classifyCall } from '../errors/classify.ts'
 import { fitsInMemory } from '../memory.ts'
 import type { Connection, ExchangeLimits } from './connection.ts'
 
-export interface CallLimits extends ExchangeLimits {
+export interface RpcLimits extends ExchangeLimits {
   /** The called address, for errors. */
   readonly url: string
   readonly received: (bytes: number) => void
@@ -20,7 +20,7 @@ export const callUnary = async <Q, A>(
   connection: Connection,
   rpc: Rpc<Q, A>,
   request: Q,
-  limits: CallLimits,
+  limits: RpcLimits,
 ): Promise<CallOutcome<A>> => {
   const outcome = await callStreaming(connection, rpc, request, limits)
   if (!outcome.ok) return outcome
@@ -35,7 +35,7 @@ export const callStreaming = async <Q, A>(
   connection: Connection,
   rpc: Rpc<Q, A>,
   request: Q,
-  limits: CallLimits,
+  limits: RpcLimits,
 ): Promise<CallOutcome<readonly A[]>> => {
   const { url, received } = limits
   const sentAt = performance.now()

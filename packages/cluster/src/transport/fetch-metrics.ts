@@ -4,7 +4,7 @@ import { errorCodes } from '@restate-preflight/core/host'
 import type { Address } from '../address.ts'
 import { type OutgoingRequest, request } from '../http/request.ts'
 import { tlsOptionsFor, type TlsMaterial } from '../tls.ts'
-import type { CallLimits, CallOutcome } from './call.ts'
+import type { RpcLimits, CallOutcome } from './call.ts'
 
 /** More than twenty times the current size. */
 const maxBytes = 4 << 20
@@ -13,7 +13,7 @@ const maxBytes = 4 << 20
 export const fetchMetrics = async (
   address: Address,
   tls: TlsMaterial,
-  { url, deadline, signal, received }: CallLimits,
+  { url, deadline, signal, received }: RpcLimits,
 ): Promise<CallOutcome<string>> => {
   const failed = (code: ErrorCode, message: string): CallOutcome<string> => ({
     ok: false,

@@ -1,7 +1,7 @@
 import { errorRecord } from '@restate-preflight/core'
 import { maskText } from '@restate-preflight/core/host'
 import { decodeRows, queryColumns, queryLimits, rpcs, type QueryName } from '@restate-preflight/wire'
-import { callStreaming, type CallLimits, type CallOutcome } from './call.ts'
+import { callStreaming, type RpcLimits, type CallOutcome } from './call.ts'
 import type { Connection } from './connection.ts'
 
 /** The rows of a query, with the columns in its text, and warnings about nodes that could not be queried. */
@@ -24,7 +24,7 @@ const maxMessages = 4_096
 export const askQuery = async (
   connection: Connection,
   name: QueryName,
-  limits: CallLimits,
+  limits: RpcLimits,
 ): Promise<CallOutcome<QueryAnswer>> => {
   const messageSizeLimit = Math.min(limits.messageSizeLimit, queryLimits[name].bytes)
   const outcome = await callStreaming(connection, rpcs.query, name, {

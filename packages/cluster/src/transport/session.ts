@@ -5,7 +5,7 @@ import type { Address } from '../address.ts'
 import { classifyConnection, type SeenCertificate } from '../errors/connection.ts'
 import { entranceOf, explained, isBlocked, type OpenWay } from '../passage.ts'
 import type { TlsMaterial } from '../tls.ts'
-import { callUnary, type CallLimits, type CallOutcome } from './call.ts'
+import { callUnary, type RpcLimits, type CallOutcome } from './call.ts'
 import type { Connection } from './connection.ts'
 import { diagnose } from './diagnose.ts'
 import { connectEarly, type EarlyConnection } from './early-connection.ts'
@@ -116,7 +116,7 @@ export const openSession = (address: Address, options: SessionOptions): Session 
   const send = async <A>(
     effect: RpcEffect,
     { signal, meter, lane, isNeeded }: CallContext,
-    ask: (connection: Connection, limits: CallLimits) => Promise<CallOutcome<A>>,
+    ask: (connection: Connection, limits: RpcLimits) => Promise<CallOutcome<A>>,
   ): Promise<Reply<A>> => {
     const startedAt = performance.now()
     let askedAt = options.now().toISOString()

@@ -1,7 +1,7 @@
 import { type Config, PreflightError } from '@restate-preflight/core'
 import { isRecord } from '@restate-preflight/core/host'
 import { durationWords, parseDuration } from '../duration.ts'
-import type { Mistake, Path } from '../mistake.ts'
+import type { Mistake, ConfigPath } from '../mistake.ts'
 import type { Cron } from './cron.ts'
 import { defaultInterval, mergeSchedules } from './merge-schedules.ts'
 
@@ -88,7 +88,10 @@ const rhythmOf = async (text: string): Promise<Rhythm> => {
   return { intervalMs, cron }
 }
 
-const cronsIn = (owner: unknown, path: Path): readonly { readonly path: Path; readonly text: string }[] =>
+const cronsIn = (
+  owner: unknown,
+  path: ConfigPath,
+): readonly { readonly path: ConfigPath; readonly text: string }[] =>
   entriesOf(isRecord(owner) ? owner['schedules'] : null).flatMap(([profile, text]) =>
     typeof text === 'string' && looksLikeCron(text) ? { path: [...path, 'schedules', profile], text } : [],
   )

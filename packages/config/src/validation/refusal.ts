@@ -1,7 +1,7 @@
 import { relative } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
 import type { Position } from '../position/positions.ts'
-import type { Mistake, Path } from '../mistake.ts'
+import type { Mistake, ConfigPath } from '../mistake.ts'
 
 /** The source text of a configuration, for the positions of errors. */
 export interface ConfigSource {
@@ -11,18 +11,18 @@ export interface ConfigSource {
   /** Null for a module, in which positions cannot be found. */
   readonly text: string | null
   /** The path of the configuration in the file: its key in a package.json. */
-  readonly root: Path
+  readonly root: ConfigPath
   /** If it imports files: all files, and the place of each value by its path. */
   readonly imports?: {
     readonly sources: readonly ConfigSource[]
-    readonly places: ReadonlyMap<string, Place>
+    readonly places: ReadonlyMap<string, ConfigPlace>
   }
 }
 
 /** Where a value is written. In a joined list, its path in that file has another index. */
-export interface Place {
+export interface ConfigPlace {
   readonly file: string
-  readonly path: Path
+  readonly path: ConfigPath
 }
 
 /** Further errors are counted, not listed. */
@@ -43,9 +43,9 @@ export const refusalOf = async (
 
 /** The file that has a value, or else its nearest parent, and the path in that file. */
 const placeOf = (
-  path: Path,
+  path: ConfigPath,
   main: ConfigSource | null,
-): { readonly path: Path; readonly source: ConfigSource | null } => {
+): { readonly path: ConfigPath; readonly source: ConfigSource | null } => {
   for (let length = path.length; length > 0; length--) {
     const place = main?.imports?.places.get(formatPath(path.slice(0, length)))
     const source = main?.imports?.sources.find(({ file }) => file === place?.file)
@@ -75,7 +75,7 @@ export const firstLines = (lines: readonly string[]): string => {
 }
 
 /** The YAML parser is loaded only if there are errors. */
-const finderFor = async (source: ConfigSource | null): Promise<(path: Path) => Position | null> => {
+const finderFor = async (source: ConfigSource | null): Promise<(path: ConfigPath) => Position | null> => {
   if (source === null || source.text === null) return () => null
   const { positionsIn } = await import('../position/positions.ts')
   const find = positionsIn(source.text)
@@ -93,7 +93,7 @@ export const formatPosition = (position: Position | null): string =>
   position === null ? '' : `:${position.line}${position.column === undefined ? '' : `:${position.column}`}`
 
 /** `profiles.audit.failOn`, `checks["health/node-alive"]`, `plugins[0]`. */
-export const formatPath = (path: Path): string =>
+export const formatPath = (path: ConfigPath): string =>
   path.reduce<string>((text, part) => {
     if (typeof part === 'number') return `${text}[${part}]`
     if (!/^[\w$-]+$/.test(part)) return `${text}[${JSON.stringify(part)}]`

@@ -2,7 +2,7 @@
 // demand, so that a run without these files does not load zod.
 import { isRecord } from '@restate-preflight/core/host'
 import * as z from 'zod/mini'
-import { type Mistake, notOneOf, type Path, shown, suggestion } from '../mistake.ts'
+import { type Mistake, notOneOf, type ConfigPath, shown, suggestion } from '../mistake.ts'
 
 /** All errors in a value; empty if it matches the schema. */
 export const mistakesIn = (schema: z.ZodMiniType, value: unknown): readonly Mistake[] =>
@@ -69,8 +69,8 @@ const reasonOf = (issue: z.core.$ZodRawIssue): string | undefined => {
   return `${shown(issue.input)} is not ${typeWords[issue.expected] ?? `a ${issue.expected}`}`
 }
 
-const mistakesOf = (issue: z.core.$ZodIssue, parent: Path): readonly Mistake[] => {
-  const path = [...parent, ...(issue.path as Path)]
+const mistakesOf = (issue: z.core.$ZodIssue, parent: ConfigPath): readonly Mistake[] => {
+  const path = [...parent, ...(issue.path as ConfigPath)]
   const name = path.at(-1)
   if (issue.input === undefined && typeof name === 'string')
     return [{ path: path.slice(0, -1), reason: `missing setting "${name}"` }]

@@ -1,6 +1,6 @@
 import { isRecord } from '@restate-preflight/core/host'
 import { builtinProfiles } from '../profiles.ts'
-import { type Mistake, type Path, shown, suggestion } from '../mistake.ts'
+import { type Mistake, type ConfigPath, shown, suggestion } from '../mistake.ts'
 
 /** Names in the settings of `serve` that are malformed or undefined. A misspelled cluster would silence its alerts. */
 export const serveNameMistakes = ({
@@ -11,7 +11,7 @@ export const serveNameMistakes = ({
   const { schedules, alerts } = recordIn(serve)
   const knownProfiles = Object.keys({ ...builtinProfiles, ...recordIn(profiles) })
   const knownClusters = Object.keys(recordIn(clusters))
-  const unknownProfiles = (path: Path, table: unknown) =>
+  const unknownProfiles = (path: ConfigPath, table: unknown) =>
     Object.keys(recordIn(table)).flatMap((name) =>
       unknown('profile', name, knownProfiles, [...path, 'schedules', name]),
     )
@@ -39,7 +39,12 @@ export const serveNameMistakes = ({
   ]
 }
 
-const unknown = (kind: string, name: string, known: readonly string[], path: Path): readonly Mistake[] =>
+const unknown = (
+  kind: string,
+  name: string,
+  known: readonly string[],
+  path: ConfigPath,
+): readonly Mistake[] =>
   known.includes(name) ? [] : [{ path, reason: `unknown ${kind} ${shown(name)}${suggestion(name, known)}` }]
 
 const recordIn = (value: unknown): Readonly<Record<string, unknown>> => (isRecord(value) ? value : {})

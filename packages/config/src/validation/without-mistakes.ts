@@ -1,5 +1,5 @@
 import { isRecord } from '@restate-preflight/core/host'
-import type { Mistake, Path } from '../mistake.ts'
+import type { Mistake, ConfigPath } from '../mistake.ts'
 import { formatPath } from './refusal.ts'
 
 /**
@@ -8,11 +8,11 @@ import { formatPath } from './refusal.ts'
  */
 export const withoutMistakes = (value: unknown, mistakes: readonly Mistake[]): unknown => {
   const wrong = new Set(mistakes.map(({ path }) => formatPath(path)))
-  const isWrong = (part: unknown, path: Path): boolean =>
+  const isWrong = (part: unknown, path: ConfigPath): boolean =>
     Array.isArray(part)
       ? wrong.has(formatPath(path)) || part.some((item, index) => isWrong(item, [...path, index]))
       : !isRecord(part) && wrong.has(formatPath(path))
-  const validIn = (part: unknown, path: Path): unknown =>
+  const validIn = (part: unknown, path: ConfigPath): unknown =>
     isRecord(part)
       ? Object.fromEntries(
           Object.entries(part)

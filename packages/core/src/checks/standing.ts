@@ -10,7 +10,7 @@ export const standings = ['counted', 'waived', 'transient', 'folded', 'info', 'a
 export type Standing = (typeof standings)[number]
 
 /** What decides the standing. Leave out a property to ask what the standing would be without it. */
-export interface Circumstances
+export interface StandingInput
   extends Pick<Finding, 'severity'>, Partial<Pick<Finding, 'confirmation' | 'waiver' | 'causedBy'>> {
   readonly advisory?: true | undefined
 }
@@ -22,7 +22,7 @@ export const standingOf = ({
   causedBy,
   severity,
   advisory,
-}: Circumstances): Standing => {
+}: StandingInput): Standing => {
   if (waiver != null) return 'waived'
   if (confirmation === 'transient') return 'transient'
   if (causedBy != null) return 'folded'
@@ -31,7 +31,7 @@ export const standingOf = ({
 }
 
 /** Whether a finding affects the verdict and the exit code. */
-export const isCounted = (finding: Circumstances): boolean => standingOf(finding) === 'counted'
+export const isCounted = (finding: StandingInput): boolean => standingOf(finding) === 'counted'
 
 /** A finding that would count without its waiver. */
 export type WaivedFinding = Finding & { readonly waiver: WaivedBy }

@@ -5,11 +5,11 @@ import type { MemberCounters, MemberRead, NodeTimings, Timing } from '../model/i
 export type Series = readonly (MemberCounters | undefined)[]
 
 /** What a node has done between the read with the index `from` and the next one. */
-export interface Interval extends Timing {
+export interface ReadInterval extends Timing {
   readonly from: number
 }
 
-export const seriesOf = (reads: readonly MemberRead[], { node, generation }: MemberCounters): Series =>
+export const readNodeSeries = (reads: readonly MemberRead[], { node, generation }: MemberCounters): Series =>
   reads.map((read) => {
     const own = byNode(read).get(node)
     return generation !== null && own?.generation === generation ? own : undefined
@@ -18,7 +18,7 @@ export const seriesOf = (reads: readonly MemberRead[], { node, generation }: Mem
 const byNode = derived(({ nodes }: MemberRead) => new Map(nodes.map((own) => [own.node, own])))
 
 /** The intervals with samples, the oldest first. None if the last read lacks the metric. A counter that falls was reset. */
-export const intervalsIn = (series: Series, timing: keyof NodeTimings): readonly Interval[] =>
+export const intervalsIn = (series: Series, timing: keyof NodeTimings): readonly ReadInterval[] =>
   series.at(-1)?.[timing] == null
     ? []
     : series.flatMap((own, from) => {

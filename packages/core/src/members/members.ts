@@ -6,7 +6,7 @@
 import { derived } from '../facts/derived.ts'
 import type { Member, MemberRead, Slowness } from '../model/index.ts'
 import { settlingSeconds } from '../model/state.ts'
-import { intervalsIn, meanMs, samplesIn, seriesOf } from './intervals.ts'
+import { intervalsIn, meanMs, samplesIn, readNodeSeries } from './intervals.ts'
 import {
   isMeasured,
   judgeDisks,
@@ -30,7 +30,7 @@ export interface Members {
 /** Judges each node by its own counters and its recent writes, and compares it with its peers in the same seconds. */
 export const membersOf: (reads: readonly MemberRead[]) => Members = derived(
   (reads: readonly MemberRead[]): Members => {
-    const nodes = (reads.at(-1)?.nodes ?? []).map((now) => ({ now, series: seriesOf(reads, now) }))
+    const nodes = (reads.at(-1)?.nodes ?? []).map((now) => ({ now, series: readNodeSeries(reads, now) }))
     const [disks, links] = [judgeDisks(nodes, reads.at(-1)?.takenAt ?? ''), judgeLinks(nodes)]
     const members = nodes.map((node, index) =>
       memberOf(node, { disk: disks[index], network: links[index] }, reads),

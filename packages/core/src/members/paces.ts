@@ -4,7 +4,7 @@
  */
 
 import type { Instant, MemberCounters, Slowness } from '../model/index.ts'
-import { type Interval, intervalsIn, meanMs, type Series } from './intervals.ts'
+import { type ReadInterval, intervalsIn, meanMs, type Series } from './intervals.ts'
 import { memberThresholds as limits } from './thresholds.ts'
 
 export interface ReadNode {
@@ -57,7 +57,7 @@ export const judgeLinks = (nodes: readonly ReadNode[]): readonly Pace[] => {
 /** Writes to the store are not judged, because they wait for the disks of other nodes. */
 const judgeMeans = (nodes: readonly ReadNode[], cause: Slowness['cause']): readonly Pace[] => {
   const all = nodes.map(({ series }) => intervalsIn(series, cause === 'disk' ? 'fsync' : 'reads'))
-  const isSlow = (interval: Interval): boolean =>
+  const isSlow = (interval: ReadInterval): boolean =>
     (meanMs([interval]) ?? 0) >= (cause === 'disk' ? limits.fsyncMs : limits.readMs)
   return all.map((own) => {
     const [before, last] = [own.at(-2), own.at(-1)]

@@ -1,17 +1,17 @@
 import type { MemberRead } from '../model/index.ts'
-import { type Series, seriesOf } from './intervals.ts'
+import { type Series, readNodeSeries } from './intervals.ts'
 import { memberThresholds as limits } from './thresholds.ts'
 
 /** How many uploads of snapshots have failed on a node during the reads, since its last success. 0 if they are too few to count. */
 export const failedUploadsOf = (reads: readonly MemberRead[], node: string): number => {
   const now = reads.at(-1)?.nodes.find((own) => own.node === node)
-  return now === undefined ? 0 : countFailures(seriesOf(reads, now))
+  return now === undefined ? 0 : countFailures(readNodeSeries(reads, now))
 }
 
 /** Whether a further read can show that the uploads of any node keep failing. */
 export const needsReadOfUploads = (reads: readonly MemberRead[]): boolean => {
   const nodes = reads.at(-1)?.nodes ?? []
-  return nodes.some((node) => mayFailUploads(seriesOf(reads, node)))
+  return nodes.some((node) => mayFailUploads(readNodeSeries(reads, node)))
 }
 
 /** Whether an upload has failed, and only a further read shows whether that goes on. */

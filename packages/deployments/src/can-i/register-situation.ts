@@ -52,7 +52,7 @@ export interface RegisterSituation {
   readonly sdkHeader: string | null
   readonly latest: Registration['latest']
   /** Set if the address is already registered. */
-  readonly known: Known | undefined
+  readonly known: KnownDeployment | undefined
   /** Whether Restate would store nothing, because it knows the address and is not forced. Calls still reach the code that runs there. */
   readonly isIgnored: boolean
   /** The services that change, with their latest and their new revision. */
@@ -70,7 +70,7 @@ export interface RegisterSituation {
   readonly custom: StepResults
 }
 
-export interface Known {
+export interface KnownDeployment {
   readonly id: string
   /** Its services that have a newer deployment, and keep it. */
   readonly superseded: Registration['latest']
@@ -156,7 +156,7 @@ const knownOf = (
   latest: Registration['latest'],
   open: readonly OpenCalls[],
   { address, force = false }: RegisterQuestion,
-): Known => {
+): KnownDeployment => {
   const names = new Set(registered.services.map(({ name }) => name))
   return {
     id,

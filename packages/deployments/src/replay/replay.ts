@@ -12,7 +12,7 @@ import { notStarted, replayCalls, type ReplayOptions, type ReplayResults } from 
 import { defaultReplayLimit } from './replay-limit.ts'
 import type { ReplayReport } from './replay-report.ts'
 import { requireCopy, requireServices } from './selection.ts'
-import { summarize } from './summary.ts'
+import { summarizeReplays } from './summary.ts'
 
 export interface ReplayInput extends Omit<ReplayOptions, 'selection' | 'limit'> {
   readonly tool: ReplayReport['tool']
@@ -51,7 +51,7 @@ export const replayIn = async (snapshot: Snapshot, input: ReplayInput): Promise<
   }
   const unread = registryError(snapshot)
   const results = unread === undefined ? await resultsOf(snapshot, input, named?.id) : notStarted(unread)
-  const summary = summarize(results, {
+  const summary = summarizeReplays(results, {
     snapshot,
     deployment: named?.id,
     hasServices: services !== undefined,

@@ -34,7 +34,7 @@ interface ReplayScope {
 }
 
 /** The verdict, the groups of calls, and what to do. */
-export const summarize = (results: ReplayResults, asked: ReplayScope): Summary => {
+export const summarizeReplays = (results: ReplayResults, asked: ReplayScope): Summary => {
   const { open, replayed, error } = results
   const having = (wanted: ReplayVerdict) => replayed.filter(({ outcome }) => outcome.verdict === wanted)
   const calls = {

@@ -2,7 +2,7 @@
 import { agree, counted, preflight } from '@restate-preflight/core'
 import { weaknessIn } from '@restate-preflight/core/host'
 import type { ReleaseEvidence, ReleaseRule } from './evidence.ts'
-import { doesNotWork, doesWorse, targetsOf } from './release-words.ts'
+import { doesNotWork, doesWorse, listHandlerNames } from './release-words.ts'
 import { overlapCallsOf } from './rollout.ts'
 import { failed, inconclusive, sameRelease } from './rulings.ts'
 
@@ -27,7 +27,7 @@ export const nodeIsWeak: ReleaseRule = (evidence) => {
   const weakness = broken.length > 0 && areDelayed ? weaknessIn(snapshot) : null
   if (weakness === null) return undefined
   return {
-    ...inconclusive(evidence, 'undecided', `calls to ${targetsOf(broken)} are late, but ${weakness}`),
+    ...inconclusive(evidence, 'undecided', `calls to ${listHandlerNames(broken)} are late, but ${weakness}`),
     steps: [
       {
         text: 'Repair the node, and then verify the release again:',
@@ -41,7 +41,7 @@ export const errorIsNew: ReleaseRule = (evidence) => {
   const erring = evidence.verdicts.filter(({ doubt }) => doubt?.because === 'new-error')
   if (erring.length === 0) return undefined
   const have = agree(erring.length, 'has a new error', 'have new errors')
-  return inconclusive(evidence, 'undecided', `${targetsOf(erring)} ${have}`)
+  return inconclusive(evidence, 'undecided', `${listHandlerNames(erring)} ${have}`)
 }
 
 export const movedCallsFailAgain: ReleaseRule = (evidence) => {
@@ -50,7 +50,11 @@ export const movedCallsFailAgain: ReleaseRule = (evidence) => {
       provenCalls === 0 && inherited.some(({ resumed }) => resumed === 'failed'),
   )
   if (unproven.length === 0) return undefined
-  return inconclusive(evidence, 'undecided', `resumed calls to ${targetsOf(unproven)} have failed again`)
+  return inconclusive(
+    evidence,
+    'undecided',
+    `resumed calls to ${listHandlerNames(unproven)} have failed again`,
+  )
 }
 
 export const fewCallsSucceed: ReleaseRule = (evidence) => {
@@ -59,7 +63,7 @@ export const fewCallsSucceed: ReleaseRule = (evidence) => {
   return inconclusive(
     evidence,
     'undecided',
-    `too few calls to ${targetsOf(unproven)} have succeeded`,
+    `too few calls to ${listHandlerNames(unproven)} have succeeded`,
     ...stepsForRefusals(evidence),
   )
 }
@@ -67,7 +71,7 @@ export const fewCallsSucceed: ReleaseRule = (evidence) => {
 export const queueIsInherited: ReleaseRule = (evidence) => {
   const queued = evidence.verdicts.filter(({ rule }) => rule === 'inherited-queue')
   if (queued.length === 0) return undefined
-  const because = `calls to ${targetsOf(queued)} wait behind a queue from before the release`
+  const because = `calls to ${listHandlerNames(queued)} wait behind a queue from before the release`
   return inconclusive(evidence, 'undecided', because)
 }
 
@@ -75,7 +79,7 @@ export const handlerMayDoWorse: ReleaseRule = (evidence) => {
   const { handlers, provenCalls, minCalls } = evidence
   const undecided = handlers.filter(({ result }) => result === 'undecided')
   if (!undecided.some(({ error }) => error !== null || provenCalls >= minCalls)) return undefined
-  const because = `${targetsOf(undecided)} may do worse, but there are too few calls to be sure`
+  const because = `${listHandlerNames(undecided)} may do worse, but there are too few calls to be sure`
   return inconclusive(evidence, 'undecided', because, ...stepsForRefusals(evidence))
 }
 

@@ -2,14 +2,14 @@ import { type ActionText, compareText, type Snapshot } from '@restate-preflight/
 import { handlerKey, type HandlerVerdict, handlerVerdicts } from '@restate-preflight/core/host'
 import type { CallGroup } from '@restate-preflight/core/model'
 import { findDowntime } from './downtime.ts'
-import { codeOf, isSuperseded, type ServiceRelease } from './release.ts'
+import { findCodeUnderTest, isSuperseded, type ServiceRelease } from './release.ts'
 import { ownCallsOf } from './rollout.ts'
 import { intendedRefusals, type SmokeState } from './smoke-calls.ts'
 import { verifiedHandler } from './verified-handler.ts'
 import type { Downtime, VerifiedHandler, VerifyReport } from './verify-report.ts'
 
 /** What the run demands, and how far it has come at a read. */
-export interface Watch {
+export interface VerifyProgress {
   readonly minCalls: number
   /** The time since the overlap has ended: negative during it, and infinite without one. Only later calls can pass the release. */
   readonly aloneSeconds: number
@@ -22,7 +22,7 @@ export interface Watch {
 }
 
 /** All that the rules see of one read. */
-export interface ReleaseEvidence extends Watch {
+export interface ReleaseEvidence extends VerifyProgress {
   readonly snapshot: Snapshot
   readonly release: ServiceRelease
   readonly verdicts: readonly HandlerVerdict[]
@@ -40,7 +40,7 @@ export interface ReleaseEvidence extends Watch {
 }
 
 /** The result if the run ended now. */
-export interface Ruling extends Pick<VerifyReport, 'result' | 'rule' | 'because'> {
+export interface InterimResult extends Pick<VerifyReport, 'result' | 'rule' | 'because'> {
   readonly notes?: readonly string[]
   readonly steps: readonly ActionText[]
   /** For a failure: the broken handlers, and whether the revision before did better. */
@@ -50,13 +50,17 @@ export interface Ruling extends Pick<VerifyReport, 'result' | 'rule' | 'because'
 }
 
 /** Returns nothing if it does not apply. */
-export type ReleaseRule = (evidence: ReleaseEvidence) => Ruling | undefined
+export type ReleaseRule = (evidence: ReleaseEvidence) => InterimResult | undefined
 
 /** Judges each handler of the release. */
-export const evidenceOf = (snapshot: Snapshot, release: ServiceRelease, watch: Watch): ReleaseEvidence => {
+export const evidenceOf = (
+  snapshot: Snapshot,
+  release: ServiceRelease,
+  watch: VerifyProgress,
+): ReleaseEvidence => {
   const judge = (calls: Snapshot) =>
-    handlerVerdicts(calls, codeOf(release, watch.forSeconds, watch.aloneSeconds)).toSorted((a, b) =>
-      compareText(handlerKey(a), handlerKey(b)),
+    handlerVerdicts(calls, findCodeUnderTest(release, watch.forSeconds, watch.aloneSeconds)).toSorted(
+      (a, b) => compareText(handlerKey(a), handlerKey(b)),
     )
   const whole = judge(snapshot)
   const start = findDowntime(snapshot, release, whole, watch)

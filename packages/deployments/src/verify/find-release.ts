@@ -76,7 +76,7 @@ const releaseIn = (snapshot: Snapshot, initial: Snapshot, question: ReleaseQuest
     return { ...unread, notes: [...unread.notes, 'If it was registered, the release is live.'] }
   }
   const all = registry.value
-  const deployment = deploymentNamed(all, word)
+  const deployment = findNamedDeployment(all, word)
   if (waitMs === undefined) {
     if (deployment === undefined) throw notFound(all, word)
     return releaseOf(all, deployment, since)
@@ -92,7 +92,11 @@ const releaseIn = (snapshot: Snapshot, initial: Snapshot, question: ReleaseQuest
 }
 
 const rolloutIn = (snapshot: Snapshot, word: string | null): AwaitedRollout =>
-  awaitedRollout(snapshot, deploymentNamed(valueOf(snapshot, facts.deployments) ?? [], word), word !== null)
+  awaitedRollout(
+    snapshot,
+    findNamedDeployment(valueOf(snapshot, facts.deployments) ?? [], word),
+    word !== null,
+  )
 
 /** A refusal from before this rollout does not end the wait, because the rollout may correct it. */
 const isRefused = ({ initial, last }: Search, { deployment: word, since }: ReleaseQuestion): boolean => {
@@ -108,7 +112,10 @@ const whyWaiting = ({ rule, because, notes }: ReleaseResult): string =>
   rule === 'not-registered' ? [`${because}.`, ...notes].join(' ').replace(/\.$/, '') : because
 
 /** `all` is sorted by age. A word that is both a host and a service means the host. */
-export const deploymentNamed = (all: readonly Deployment[], word: string | null): Deployment | undefined =>
+export const findNamedDeployment = (
+  all: readonly Deployment[],
+  word: string | null,
+): Deployment | undefined =>
   word !== null && deploymentsMatching(all, word).length > 0
     ? findDeployment(all, word)
     : all.findLast(({ services }) => word === null || services.includes(word))

@@ -3,7 +3,7 @@ import { stepsToMoveSafely } from '@restate-preflight/core/helpers'
 import { shortList } from '@restate-preflight/engine/parts'
 import { handlerIsBroken } from './call-rules.ts'
 import type { ReleaseRule } from './evidence.ts'
-import { targetsOf } from './release-words.ts'
+import { listHandlerNames } from './release-words.ts'
 
 /** Calls that fail on other deployments can hold the keys that new calls need. Neither a rollback nor another fix would free them. */
 export const keysAreHeld: ReleaseRule = (evidence) => {
@@ -27,7 +27,7 @@ export const keysAreHeld: ReleaseRule = (evidence) => {
   return {
     result: 'failed',
     rule: 'does-not-work',
-    because: `calls to ${targetsOf(broken)} wait for keys that failing calls hold on ${shortList([...pins])}`,
+    because: `calls to ${listHandlerNames(broken)} wait for keys that failing calls hold on ${shortList([...pins])}`,
     steps: stepsToMoveSafely('these calls', calls, calls, haveSteps),
     waitsFor: null,
   }

@@ -15,13 +15,19 @@ import {
   queueIsInherited,
 } from './call-rules.ts'
 import { calledServiceFails, stepFails } from './effect-rules.ts'
-import { evidenceOf, type ReleaseEvidence, type ReleaseRule, type Ruling, type Watch } from './evidence.ts'
+import {
+  evidenceOf,
+  type ReleaseEvidence,
+  type ReleaseRule,
+  type InterimResult,
+  type VerifyProgress,
+} from './evidence.ts'
 import { keysAreHeld } from './held-keys.ts'
 import { inheritanceIn } from './inheritance.ts'
 import { passed, wasSuperseded } from './pass.ts'
 import { rateWarnings } from './rate-changes.ts'
 import { rateHint } from './rate.ts'
-import { notesOn, unseenNotes } from './release-words.ts'
+import { noteComparisonLimits, unseenNotes } from './release-words.ts'
 import type { ServiceRelease } from './release.ts'
 import { withRollback } from './rollback.ts'
 import {
@@ -104,7 +110,7 @@ const rules: readonly ReleaseRule[] = [
 export const judgeRelease = (
   snapshot: Snapshot,
   release: ServiceRelease,
-  watch: Watch,
+  watch: VerifyProgress,
   readable = snapshot,
 ): ReleaseResult => {
   const { id } = release.deployment
@@ -117,7 +123,7 @@ export const judgeRelease = (
   })
   if (error !== undefined) return withoutCalls(evidenceOf(readable, release, watch), error)
   const evidence = evidenceOf(snapshot, release, watch)
-  const ruling = rules.reduce<Ruling | undefined>((found, rule) => found ?? rule(evidence), undefined)
+  const ruling = rules.reduce<InterimResult | undefined>((found, rule) => found ?? rule(evidence), undefined)
   return resultOf(ruling ?? passed(evidence), evidence)
 }
 
@@ -175,7 +181,7 @@ const withoutCalls = (evidence: ReleaseEvidence, error: ErrorRecord): ReleaseRes
 
 /** Adds what every result reports. */
 const resultOf = (
-  { steps, notes = [], waitsFor, blame, ...ruling }: Ruling,
+  { steps, notes = [], waitsFor, blame, ...ruling }: InterimResult,
   evidence: ReleaseEvidence,
 ): ReleaseResult => {
   const { snapshot, release, verdicts, handlers, isSuperseded } = evidence
@@ -200,7 +206,7 @@ const resultOf = (
     notes: [
       ...(isSuperseded ? ['A newer deployment gets the new calls.'] : []),
       ...common,
-      ...notesOn(evidence),
+      ...noteComparisonLimits(evidence),
       ...notes,
     ],
     ...withRollback([...inheritance.steps, ...steps], ruling, evidence),

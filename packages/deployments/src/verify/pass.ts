@@ -12,7 +12,7 @@ import {
   thresholds,
 } from '@restate-preflight/core/host'
 import { handlerNames } from '../calls-text.ts'
-import type { ReleaseEvidence, ReleaseRule, Ruling } from './evidence.ts'
+import type { ReleaseEvidence, ReleaseRule, InterimResult } from './evidence.ts'
 import { awaitedByPass } from './patience.ts'
 import { namesOf } from './release-words.ts'
 import { rolloutNotes, staleAgeOf } from './rollout.ts'
@@ -38,7 +38,7 @@ export const wasSuperseded: ReleaseRule = ({ wasSuperseded, release }) => {
 }
 
 /** The ruling if no rule objects. */
-export const passed = (evidence: ReleaseEvidence): Ruling => {
+export const passed = (evidence: ReleaseEvidence): InterimResult => {
   const { snapshot, release, verdicts, aloneSeconds, provenCalls, smoke } = evidence
   const { subject } = namesOf(release, evidence.handlers)
   const staleAge = staleAgeOf(snapshot, release)

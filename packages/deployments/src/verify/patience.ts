@@ -12,7 +12,7 @@ import {
 } from '@restate-preflight/core/host'
 import type { ReleaseEvidence } from './evidence.ts'
 import { rhythmOf } from './rate-changes.ts'
-import { targetsOf } from './release-words.ts'
+import { listHandlerNames } from './release-words.ts'
 import { ownCallsOf, registeredSecondsOf } from './rollout.ts'
 
 const { graceSeconds, callsOfEach } = thresholds
@@ -27,14 +27,14 @@ export const awaitedByPass = (evidence: ReleaseEvidence): string | null => {
     those(mayHideRise),
     dueHandlers(evidence),
   ]
-  if (rare.length > 0) return `${targetsOf(rare)} ${agree(rare.length, 'has', 'have')} had few calls`
-  if (open.length > 0) return `the first calls to ${targetsOf(open)} have not ended`
-  if (erring.length > 0) return `a rise of the usual errors of ${targetsOf(erring)} is not ruled out`
+  if (rare.length > 0) return `${listHandlerNames(rare)} ${agree(rare.length, 'has', 'have')} had few calls`
+  if (open.length > 0) return `the first calls to ${listHandlerNames(open)} have not ended`
+  if (erring.length > 0) return `a rise of the usual errors of ${listHandlerNames(erring)} is not ruled out`
   const waiting = those(mayHideMoreWaits)
-  if (waiting.length > 0) return `a rise of the usual waits of ${targetsOf(waiting)} is not ruled out`
-  if (due.length > 0) return `a scheduled call to ${targetsOf(due)} is due`
+  if (waiting.length > 0) return `a rise of the usual waits of ${listHandlerNames(waiting)} is not ruled out`
+  if (due.length > 0) return `a scheduled call to ${listHandlerNames(due)} is due`
   const likely = those(isLikelyCalled)
-  return likely.length > 0 ? `${targetsOf(likely)} will probably be called soon` : null
+  return likely.length > 0 ? `${listHandlerNames(likely)} will probably be called soon` : null
 }
 
 /** For how long calls have been able to pass the release. */

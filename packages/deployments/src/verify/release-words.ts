@@ -9,7 +9,7 @@ import type { VerifiedHandler } from './verify-report.ts'
 
 type Place = Pick<VerifiedHandler, 'service' | 'handler'>
 
-export const targetsOf = (places: readonly Place[]): string => shortList(places.map(handlerKey))
+export const listHandlerNames = (places: readonly Place[]): string => shortList(places.map(handlerKey))
 
 export const doesWorse = (worse: readonly VerifiedHandler[], { since }: ServiceRelease): string => {
   const services = [...new Set(worse.map(({ service }) => service))]
@@ -26,7 +26,7 @@ export const doesWorse = (worse: readonly VerifiedHandler[], { since }: ServiceR
 export const doesNotWork = (failing: readonly VerifiedHandler[]): string => {
   const isAll = failing.every(({ after }) => after.failed === after.calls)
   const verb = failing.some(({ after }) => after.errors !== 0) ? 'fail' : 'are late'
-  return `${isAll ? 'all' : 'many'} calls to ${targetsOf(failing)} ${verb}${failing.every(hasFailedBefore) ? ', and the previous revision failed too' : ''}`
+  return `${isAll ? 'all' : 'many'} calls to ${listHandlerNames(failing)} ${verb}${failing.every(hasFailedBefore) ? ', and the previous revision failed too' : ''}`
 }
 
 /** The release and its baseline, as a sentence names them. */
@@ -46,7 +46,11 @@ export const namesOf = (
 }
 
 /** What limits the comparison of these handlers. */
-export const notesOn = ({ handlers, verdicts, snapshot }: ReleaseEvidence): readonly string[] => {
+export const noteComparisonLimits = ({
+  handlers,
+  verdicts,
+  snapshot,
+}: ReleaseEvidence): readonly string[] => {
   const open = handlers.reduce(
     (sum, { result, after }) => sum + (result === 'undecided' ? (after.open ?? 0) : 0),
     0,
@@ -63,7 +67,7 @@ export const notesOn = ({ handlers, verdicts, snapshot }: ReleaseEvidence): read
   const first = handlers.filter(({ before, after }) => (before?.calls ?? 0) === 0 && after.calls > 0)
   return [
     ...(open === 0 ? [] : [`${callsThat(open, 'are')} still open.`, ...places]),
-    ...(first.length === 0 ? [] : [`No earlier calls to compare with: ${targetsOf(first)}.`]),
+    ...(first.length === 0 ? [] : [`No earlier calls to compare with: ${listHandlerNames(first)}.`]),
   ]
 }
 

@@ -87,7 +87,7 @@ export const isReturn = (
   })
 
 /** What the judge has to test, by service. */
-export const codeOf = (
+export const findCodeUnderTest = (
   { deployment: { id, createdAt }, since = createdAt, services }: ServiceRelease,
   watchSeconds: number,
   aloneSeconds: number,

@@ -17,7 +17,7 @@ import {
   toAction,
 } from '@restate-preflight/core/host'
 import type { CallGroup, FailingCalls } from '@restate-preflight/core/model'
-import type { ReleaseEvidence, Ruling } from './evidence.ts'
+import type { ReleaseEvidence, InterimResult } from './evidence.ts'
 import { hasFixedAddress, isUnregistered } from './release.ts'
 import { serverTimeOf } from './rollout.ts'
 import { hasFailedBefore } from './verified-handler.ts'
@@ -26,7 +26,7 @@ import type { VerifyReport } from './verify-report.ts'
 /** The steps of a result, followed by those of its rollback, if it has one. */
 export const withRollback = (
   steps: readonly ActionText[],
-  { result, blame }: Pick<Ruling, 'result' | 'blame'>,
+  { result, blame }: Pick<InterimResult, 'result' | 'blame'>,
   evidence: ReleaseEvidence,
 ): Pick<VerifyReport, 'nextSteps' | 'rollback'> => {
   const { snapshot, release, verdicts, isSuperseded } = evidence

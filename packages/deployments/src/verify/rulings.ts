@@ -1,10 +1,14 @@
 /** The rulings against a release, with their advice. */
 import { type ActionText, preflight } from '@restate-preflight/core'
-import type { ReleaseEvidence, Ruling } from './evidence.ts'
+import type { ReleaseEvidence, InterimResult } from './evidence.ts'
 import { minutesForCalls } from './rate.ts'
 
 /** A final failure. Its only advice is the rollback. */
-export const failed = (rule: string, because: string, blame: NonNullable<Ruling['blame']>): Ruling => ({
+export const failed = (
+  rule: string,
+  because: string,
+  blame: NonNullable<InterimResult['blame']>,
+): InterimResult => ({
   result: 'failed',
   rule,
   because,
@@ -19,7 +23,7 @@ export const inconclusive = (
   rule: string,
   because: string,
   ...steps: readonly ActionText[]
-): Ruling => ({
+): InterimResult => ({
   result: 'inconclusive',
   rule,
   because,

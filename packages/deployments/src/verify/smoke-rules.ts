@@ -3,7 +3,7 @@ import { agree, counted } from '@restate-preflight/core'
 import { countOf, type HandlerVerdict } from '@restate-preflight/core/host'
 import type { CallGroup } from '@restate-preflight/core/model'
 import type { ReleaseEvidence, ReleaseRule } from './evidence.ts'
-import { namesOf, targetsOf } from './release-words.ts'
+import { namesOf, listHandlerNames } from './release-words.ts'
 import { failed, inconclusive } from './rulings.ts'
 import { smokeGroupsOf } from './smoke-calls.ts'
 
@@ -53,7 +53,7 @@ export const smokeCallsAreOpen: ReleaseRule = (evidence) => {
   const waiting = evidence.verdicts.filter((own) => openOf(own).length > 0)
   const count = countOf(waiting.flatMap(openOf))
   if (count === 0) return undefined
-  const because = `${counted(count, 'call')} to ${targetsOf(waiting)} ${agree(count, 'is', 'are')} still open after the smoke test`
+  const because = `${counted(count, 'call')} to ${listHandlerNames(waiting)} ${agree(count, 'is', 'are')} still open after the smoke test`
   return inconclusive(evidence, 'undecided', because)
 }
 

@@ -8,7 +8,7 @@ import { facts, preflight, type Snapshot, valueOf } from '@restate-preflight/cor
 import { addressArgument, type Manifest, toAction } from '@restate-preflight/core/host'
 import { type DriveInput, shortList } from '@restate-preflight/engine/parts'
 import { changedServices } from '../can-i/changes.ts'
-import { deploymentNamed, type ReleaseQuestion, type VerifyProgress } from './find-release.ts'
+import { findNamedDeployment, type ReleaseQuestion, type VerifyProgress } from './find-release.ts'
 import type { SmokeResult } from './smoke-test.ts'
 
 export interface ComparisonInput extends DriveInput<VerifyProgress>, ReleaseQuestion {
@@ -33,7 +33,7 @@ export const withStaleRegistration = async (
   untilMs: number,
 ): Promise<SmokeResult> => {
   if (result.result === 'failed' || result.error !== null || result.rule === 'superseded') return result
-  const deployment = deploymentNamed(valueOf(snapshot, facts.deployments) ?? [], input.deployment)
+  const deployment = findNamedDeployment(valueOf(snapshot, facts.deployments) ?? [], input.deployment)
   if (deployment === undefined) return result
   const endMs = Math.max(untilMs, input.clock.now() + minimumMs)
   const changes = await lastingChanges(input, snapshot, deployment.id, endMs)

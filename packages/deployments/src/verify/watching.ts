@@ -26,7 +26,7 @@ export interface Kept {
 }
 
 /** What is kept after a read. */
-export interface Watched extends Kept {
+export interface VerifyState extends Kept {
   readonly last: ReleaseResult
 }
 
@@ -35,7 +35,7 @@ const restMs = 1_000
 
 /** Reads the calls until the result is final, the time is up, or the smoke test can start. */
 export const watching =
-  (kept: Kept): Decide<Watched, VerifyProgress> =>
+  (kept: Kept): Decide<VerifyState, VerifyProgress> =>
   ({ reads }, now) => {
     const read = reads.at(-1)
     // The pause after a smoke test lets its last one-way calls arrive.

@@ -30,7 +30,7 @@ export interface BanSearch {
 }
 
 /** What sorted findings and their search have against restarts. */
-export const gatherEvidence = (
+export const gatherRestartEvidence = (
   findings: readonly Finding[],
   search: BanSearch,
   snapshot: Snapshot,

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { parsed, unpack } from '../rules/pack.ts'
+import { parsed, unpackText } from '../rules/pack.ts'
 import type { Access, Queries, StoreContext, Tables } from '../store/database.ts'
 import { followRun } from '../store/periods.ts'
 import { findRun, insertRun } from '../store/runs.ts'
@@ -66,7 +66,7 @@ const readSharedBases = async (
   const originals = await source.read(({ db }) => readRows(db, ids))
   const copies = await readRows(target, ids)
   const shared = originals.filter((original) => copies.some((copy) => isDeepStrictEqual(copy, original)))
-  return new Map(shared.map(({ id, report }) => [id, report && unpack(report)]))
+  return new Map(shared.map(({ id, report }) => [id, report && unpackText(report)]))
 }
 
 /** Whether a row that is not a base can be read with these bases. */
@@ -74,7 +74,7 @@ const isIntact = ({ base, numbers, report }: Row, texts: ReadonlyMap<string, str
   if (parsed(numbers) === null) return false
   if (base === null || report === null) return base === null && report === null
   const text = texts.get(base)
-  return text != null && unpack(report, text) !== null
+  return text != null && unpackText(report, text) !== null
 }
 
 /** The rows in the same form from both databases, the earliest first. */

@@ -4,7 +4,7 @@ import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib'
 const params = { [constants.ZSTD_c_checksumFlag]: 1, [constants.ZSTD_c_compressionLevel]: 10 }
 
 /** Compresses a text. With a similar text as the base, the result contains little more than the differences. */
-export const pack = (text: string, base?: string): Uint8Array =>
+export const packText = (text: string, base?: string): Uint8Array =>
   zstdCompressSync(text, { params, ...dictionaryOf(base) })
 
 /** Compresses a text that is soon replaced, in a quarter of the time. */
@@ -12,7 +12,7 @@ export const packQuickly = (text: string): Uint8Array =>
   zstdCompressSync(text, { params: { ...params, [constants.ZSTD_c_compressionLevel]: 1 } })
 
 /** The text that was packed with this base; null if the bytes are damaged. */
-export const unpack = (bytes: Uint8Array, base?: string): string | null => {
+export const unpackText = (bytes: Uint8Array, base?: string): string | null => {
   try {
     return zstdDecompressSync(bytes, dictionaryOf(base)).toString() || null
   } catch {

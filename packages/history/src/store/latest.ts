@@ -5,7 +5,7 @@
 
 import type { Snapshot } from '@restate-preflight/core'
 import { supersedes } from '../rules/clock.ts'
-import { packQuickly, parsed, unpack } from '../rules/pack.ts'
+import { packQuickly, parsed, unpackText } from '../rules/pack.ts'
 import { forgetReplacement } from '../rules/returned-cluster.ts'
 import type { Queries, StoreContext } from './database.ts'
 
@@ -13,7 +13,7 @@ import type { Queries, StoreContext } from './database.ts'
 const maxFingerprints = 10
 
 /** Where a snapshot belongs. Without a fingerprint, it is that of the last run that has read one. */
-export interface Place {
+export interface LatestKey {
   readonly cluster: number
   readonly fingerprint: string | null
 }
@@ -21,7 +21,7 @@ export interface Place {
 /** Keeps the snapshot, unless a later run has left one. */
 export const saveLatest = async (
   db: Queries,
-  place: Place,
+  place: LatestKey,
   at: number,
   snapshot: Snapshot,
 ): Promise<void> => {
@@ -37,7 +37,7 @@ export const saveLatest = async (
 /** Keeps the snapshot, whatever its time is. */
 export const replaceLatest = async (
   db: Queries,
-  place: Place,
+  place: LatestKey,
   at: number,
   snapshot: Snapshot,
 ): Promise<void> => {
@@ -68,7 +68,7 @@ export const replaceLatest = async (
 }
 
 /** The last snapshot with this fingerprint, or else that of the last run; null if there is none, or it is damaged. */
-export const latestOf = async (session: StoreContext, place: Place): Promise<Snapshot | null> => {
+export const latestOf = async (session: StoreContext, place: LatestKey): Promise<Snapshot | null> => {
   const rows = await listRows(session.db, place.cluster)
   const own =
     rows.find(({ fingerprint, current }) => fingerprint === (place.fingerprint ?? current)) ?? rows[0]
@@ -102,12 +102,12 @@ const listRows = async (db: Queries, cluster: number) => {
 }
 
 const unpackSnapshot = ({ damaged }: StoreContext, recording: Uint8Array): Snapshot | null => {
-  const snapshot = parsed<Snapshot>(unpack(recording))
+  const snapshot = parsed<Snapshot>(unpackText(recording))
   if (snapshot === null) damaged('the snapshot of the last run')
   return snapshot
 }
 
-const resolveFingerprint = async (db: Queries, { cluster, fingerprint }: Place): Promise<string> => {
+const resolveFingerprint = async (db: Queries, { cluster, fingerprint }: LatestKey): Promise<string> => {
   if (fingerprint !== null) return fingerprint
   const row = await db
     .selectFrom('cluster')

@@ -3,7 +3,7 @@ import type { Report } from '@restate-preflight/engine'
 import type { Numbers } from '../metrics/metrics.ts'
 import { hourOf } from '../rules/clock.ts'
 import { numberChangesOf, type NumberChanges, withChanges } from '../rules/number-changes.ts'
-import { pack, parsed, unpack } from '../rules/pack.ts'
+import { packText, parsed, unpackText } from '../rules/pack.ts'
 import { reportIn, reportText } from '../rules/report-text.ts'
 import type { Queries, StoreContext } from './database.ts'
 import type { RecordedRun, RunsQuery } from './history.ts'
@@ -43,20 +43,20 @@ const contentsOf = async (db: Queries, cluster: number, { at, profile, numbers, 
     .orderBy('at', 'desc')
     .limit(1)
     .executeTakeFirst()
-  const baseText = base?.report == null ? null : unpack(base.report)
+  const baseText = base?.report == null ? null : unpackText(base.report)
   const baseNumbers = parsed<Numbers>(base?.numbers ?? null)
   if (base?.report != null && baseText !== null && baseNumbers !== null) {
-    const changes = pack(text, baseText)
+    const changes = packText(text, baseText)
     // After a large change, the next runs are smaller with this one as their base.
     const maxBytes = base.report.length / 3
-    if (changes.length < maxBytes || pack(reportText(withoutTraffic(report)), baseText).length < maxBytes)
+    if (changes.length < maxBytes || packText(reportText(withoutTraffic(report)), baseText).length < maxBytes)
       return {
         base: base.id,
         numbers: JSON.stringify(numberChangesOf(baseNumbers, numbers)),
         report: changes,
       }
   }
-  return { base: null, numbers: JSON.stringify(numbers), report: pack(text) }
+  return { base: null, numbers: JSON.stringify(numbers), report: packText(text) }
 }
 
 /** The figures of calls differ from those in any base, so they are not a reason for a new base. */
@@ -172,9 +172,9 @@ const wholeRunOf = ({ damaged }: StoreContext, stored: StoredRun): WholeRun => {
 
 const reportOf = ({ base, report, baseReport }: StoredRun): Report | null => {
   if (report === null) return null
-  if (base === null) return reportIn(unpack(report))
-  const baseText = baseReport && unpack(baseReport)
-  return baseText === null ? null : reportIn(unpack(report, baseText))
+  if (base === null) return reportIn(unpackText(report))
+  const baseText = baseReport && unpackText(baseReport)
+  return baseText === null ? null : reportIn(unpackText(report, baseText))
 }
 
 const numbersOf = ({ base, numbers, baseNumbers }: StoredRun): Numbers | null => {

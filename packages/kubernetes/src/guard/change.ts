@@ -7,7 +7,7 @@ import { losesReplicas, ordinalOf } from './stateful-set.ts'
 
 /** A request that may stop guarded pods. */
 export interface Attempt {
-  readonly operation: Change['operation']
+  readonly operation: GuardedChange['operation']
   /** The name of the pod or the StatefulSet. */
   readonly name: string
   readonly user: string
@@ -15,7 +15,7 @@ export interface Attempt {
 }
 
 /** An attempt, with the objects that it changes. */
-export type Change = PodStop | ScaleDown
+export type GuardedChange = PodStop | ScaleDown
 
 export interface PodStop {
   readonly operation: 'eviction' | 'deletion'
@@ -46,7 +46,7 @@ export const attemptIn = (request: AdmissionRequest, settings: GuardSettings): A
   return isGuarded ? { operation, name, user: userInfo.username ?? '', isDryRun } : null
 }
 
-const operations: ReadonlyMap<string, Change['operation']> = new Map([
+const operations: ReadonlyMap<string, GuardedChange['operation']> = new Map([
   ['CREATE pods/eviction', 'eviction'],
   ['DELETE pods/', 'deletion'],
   ['UPDATE statefulsets/', 'scale-down'],
@@ -63,7 +63,7 @@ export const readChange = async (
   { operation, name, user }: Attempt,
   { subResource, object }: AdmissionRequest,
   signal: AbortSignal,
-): Promise<Change | null> => {
+): Promise<GuardedChange | null> => {
   if (operation === 'scale-down') {
     const before = await getStatefulSet(guard, signal)
     if (before === null) return null
@@ -87,7 +87,7 @@ export const readChange = async (
 export const claimedChange = (
   { operation, user }: Attempt,
   { subResource, object, oldObject }: AdmissionRequest,
-): Change | null => {
+): GuardedChange | null => {
   if (operation === 'scale-down')
     return subResource === 'scale' ? null : { operation, user, before: oldObject ?? {}, after: object ?? {} }
   const pod = restatePodOf(oldObject ?? {})

@@ -4,7 +4,7 @@ import type { RestatePod } from '../restate-pods.ts'
 import type { AdmissionRequest } from './admission.ts'
 import { isJustApproved } from './approvals.ts'
 import { approveIfUnchanged } from './approve.ts'
-import { type Attempt, type Change, claimedChange, readChange } from './change.ts'
+import { type Attempt, type GuardedChange, claimedChange, readChange } from './change.ts'
 import type { Guard, GuardSettings } from './guard.ts'
 import { judge, judgeAlone } from './judge.ts'
 import { readObjects } from './objects.ts'
@@ -17,7 +17,7 @@ import { deniedByError, type GuardVerdict, withOverrides } from './verdict.ts'
 export interface GuardDecision extends GuardVerdict {
   readonly attempt: Attempt
   /** Null if its object was not read. */
-  readonly change: Change | null
+  readonly change: GuardedChange | null
   /** `warned` is a denial in the mode `warn`, which lets the change through. */
   readonly result: 'allowed' | 'denied' | 'warned'
   /** What went wrong on the way. */
@@ -38,7 +38,7 @@ export const decide = async (
   const exemption = claimed && judgeAlone(claimed)
   if (exemption?.outcome === 'exempt')
     return { ...exemption, attempt, change: null, result: 'allowed', errors: [] }
-  let change: Change | null = null
+  let change: GuardedChange | null = null
   let decision: GuardDecision
   try {
     change = await readChange(guard, attempt, request, signal)
@@ -85,7 +85,7 @@ const lastWriteMs = 500
 /** Judges again if another pod was approved meanwhile, here, by another replica or by another guard. So approvals are given one at a time, without a lock. */
 const judgeInTurn = async (
   guard: Guard,
-  change: Change,
+  change: GuardedChange,
   attempt: Attempt,
   signal: AbortSignal,
 ): Promise<GuardVerdict> => {
@@ -105,7 +105,7 @@ const judgeInTurn = async (
 }
 
 /** A scale-down itself stops no pod. The deletions that follow are judged one by one. */
-const podToRemember = (change: Change | null, { isDryRun }: Attempt): RestatePod | null =>
+const podToRemember = (change: GuardedChange | null, { isDryRun }: Attempt): RestatePod | null =>
   change === null || isDryRun || change.operation === 'scale-down' ? null : change.pod
 
 /** An entry of the state for a decision that is made now. */

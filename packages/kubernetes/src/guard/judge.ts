@@ -4,7 +4,7 @@ import type { SnapshotSource } from '@restate-preflight/engine'
 import { canI, findUnreadCalls, readMembership, whySendsUnread } from '@restate-preflight/maintenance'
 import type { RestatePod } from '../restate-pods.ts'
 import { isJustApproved } from './approvals.ts'
-import type { Change } from './change.ts'
+import type { GuardedChange } from './change.ts'
 import type { Guard } from './guard.ts'
 import { upgradeBegunBy } from './image.ts'
 import type { Objects } from './objects.ts'
@@ -40,7 +40,7 @@ export interface VerdictWithObjects extends MeasuredVerdict {
  */
 export const judge = async (
   guard: Omit<Guard, 'api'>,
-  change: Change,
+  change: GuardedChange,
   readObjects: () => Promise<Objects>,
   signal: AbortSignal,
 ): Promise<VerdictWithObjects> => {
@@ -61,7 +61,7 @@ export const judge = async (
 }
 
 /** The verdict that needs no read; null if there is none. It is never a denial. */
-export const judgeAlone = (change: Change): GuardVerdict | null => firstVerdict(changeRules, change)
+export const judgeAlone = (change: GuardedChange): GuardVerdict | null => firstVerdict(changeRules, change)
 
 /** A pod whose node hangs often becomes unready while the guard waits for the node. The API server then asks again, and must not wait twice. */
 const askUnlessApproved = (

@@ -1,4 +1,4 @@
-import type { Member, Membership } from '@restate-preflight/maintenance'
+import type { ListedNode, Membership } from '@restate-preflight/maintenance'
 import { podAt } from '../gateway/pod-addresses.ts'
 import type { RestatePod } from '../restate-pods.ts'
 
@@ -9,7 +9,7 @@ export interface PodsAndNodes {
 }
 
 /** The node that runs, or ran, in the pod with this name. The pod may not exist. */
-export const nodeOf = (name: string, { pods, membership }: PodsAndNodes): Member | undefined => {
+export const nodeOf = (name: string, { pods, membership }: PodsAndNodes): ListedNode | undefined => {
   const pod = pods.find((one) => one.name === name)
   const matching = membership.nodes.filter(
     (node) =>
@@ -42,4 +42,4 @@ const validAddress = (text: string | null): string | null =>
   text !== null && /^https?:\/\/[^/@]+\/?$/.test(text) && URL.canParse(text) ? text : null
 
 /** `restate-0` of `http://restate-0.restate-cluster:5122`. */
-const hostLabelOf = ({ address }: Member): string => URL.parse(address)?.hostname.split('.')[0] ?? ''
+const hostLabelOf = ({ address }: ListedNode): string => URL.parse(address)?.hostname.split('.')[0] ?? ''

@@ -1,6 +1,6 @@
-import type { Member, Membership } from '@restate-preflight/maintenance'
+import type { ListedNode, Membership } from '@restate-preflight/maintenance'
 import { listOtherStoppingPods, stoppingPods } from './approvals.ts'
-import type { Change } from './change.ts'
+import type { GuardedChange } from './change.ts'
 import { annotations, type GuardSettings } from './guard.ts'
 import type { Objects } from './objects.ts'
 import { nodeOf, podNamesIn } from './pod-nodes.ts'
@@ -8,7 +8,7 @@ import { isReplica } from './stateful-set.ts'
 
 /** A change, with what Kubernetes and a first read of Restate show. */
 export interface WithNodes extends Objects {
-  readonly change: Change
+  readonly change: GuardedChange
   readonly settings: GuardSettings
   readonly membership: Membership
 }
@@ -22,7 +22,7 @@ export interface GuardQuestion {
 }
 
 /** A pod beyond `replicas` does not come back. So it is a removal even if the guard did not see the scale-down. */
-export const isRemoval = (change: Change, { statefulSet }: Pick<Objects, 'statefulSet'>): boolean =>
+export const isRemoval = (change: GuardedChange, { statefulSet }: Pick<Objects, 'statefulSet'>): boolean =>
   change.operation === 'scale-down' || (statefulSet !== null && !isReplica(change.pod.name, statefulSet))
 
 /** The names of the pods that the change stops. */
@@ -53,6 +53,6 @@ export const acceptedIn = ({ change, statefulSet }: WithNodes): readonly string[
 export const registeredIn = (pods: readonly string[], seen: WithNodes): readonly string[] => {
   const nodes = pods
     .map((pod) => nodeOf(pod, seen))
-    .filter((node): node is Member => node?.isRegistered === true)
+    .filter((node): node is ListedNode => node?.isRegistered === true)
   return [...new Set(nodes.map(({ name, id }) => name ?? id))]
 }

@@ -4,7 +4,7 @@ import type { CanIReport } from '@restate-preflight/maintenance'
 import { stateOf } from '../gateway/pod-view.ts'
 import { isJustApproved } from './approvals.ts'
 import { exhaustedBudget } from './budget.ts'
-import type { Change } from './change.ts'
+import type { GuardedChange } from './change.ts'
 import { annotations } from './guard.ts'
 import { upgradeBegunBy } from './image.ts'
 import { nodeOf, podNamesIn } from './pod-nodes.ts'
@@ -39,7 +39,7 @@ export interface WithAnswer extends WithNodes {
 }
 
 /** The rules that need only the changed object, and so also work if nothing else can be read. */
-export const changeRules: readonly GuardRule<Change>[] = [
+export const changeRules: readonly GuardRule<GuardedChange>[] = [
   {
     name: 'terminating',
     judge: (change) =>

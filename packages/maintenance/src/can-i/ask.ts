@@ -25,7 +25,7 @@ import {
 import { judgeNodeStep } from './custom-checks.ts'
 import type { ClusterReading } from '../question/danger.ts'
 import type { RuleAnswer, Question } from '../question/question.ts'
-import { applyRules, type Ruling } from './rules.ts'
+import { applyRules, type AnswerWithRule } from './rules.ts'
 import { type NodeSituation, situationOf } from '../question/situation.ts'
 import { withStoredCalls } from '../upgrade/with-stored-calls.ts'
 
@@ -50,7 +50,7 @@ export interface AskInput
 }
 
 /** An answer, and what it rests on. */
-export interface Asked extends Ruling {
+export interface Asked extends AnswerWithRule {
   readonly situation: NodeSituation
 }
 

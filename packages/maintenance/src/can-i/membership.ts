@@ -15,16 +15,16 @@ export interface Membership {
   readonly state: ClusterState
   /** The reason for the state, in one sentence. */
   readonly because: string
-  readonly nodes: readonly Member[]
+  readonly nodes: readonly ListedNode[]
   /** The nodes and given addresses that did not answer, and why. */
-  readonly silent: readonly (Pick<Member, 'name' | 'address'> & {
+  readonly silent: readonly (Pick<ListedNode, 'name' | 'address'> & {
     readonly cause: string
     readonly code: string
   })[]
 }
 
 /** A node that is registered, or whose address was given. */
-export interface Member {
+export interface ListedNode {
   /** `N3`, or the address of a node without an ID. */
   readonly id: string
   readonly name: string | null

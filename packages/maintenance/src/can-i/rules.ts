@@ -32,12 +32,12 @@ import { findOutWhy } from './ways-out.ts'
 import { nodeWouldExit, withExitWarning } from './would-exit.ts'
 
 /** An answer with the name of the rule that gave it. */
-export interface Ruling extends RuleAnswer {
+export interface AnswerWithRule extends RuleAnswer {
   readonly rule: string
 }
 
 /** The answer of the first rule that applies, and whose consequences are not accepted. */
-export const applyRules = (situation: NodeSituation): Ruling => {
+export const applyRules = (situation: NodeSituation): AnswerWithRule => {
   const { accepted = [] } = situation.question
   const overridden = [...noteAcceptedRestarts(situation)]
   for (const { name, judge } of rules) {
@@ -62,14 +62,14 @@ export const applyRules = (situation: NodeSituation): Ruling => {
         ...(situation.custom?.notes ?? []),
         ...(unread === null ? [] : [unread]),
       ],
-      nextSteps: finishSteps(judged, situation),
+      nextSteps: finishAnswerSteps(judged, situation),
     }
   }
   throw new Error('the last rule of can-i always applies')
 }
 
 /** The steps of an answer that may be printed. */
-export const finishSteps = (judged: RuleAnswer, situation: NodeSituation): readonly Action[] => {
+export const finishAnswerSteps = (judged: RuleAnswer, situation: NodeSituation): readonly Action[] => {
   const { snapshot, lifecycle, question, restarts } = situation
   const leaving = question.step === 'remove' ? question.nodes : undefined
   if (leaving !== undefined && !isForbidden(restarts) && lifecycle.state === 'metadata-unavailable')

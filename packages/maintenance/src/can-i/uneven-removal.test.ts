@@ -6,7 +6,7 @@ import { answerFor, applyRule } from '../../test/answers.ts'
 import { changeNodes, freezeElection, replicate, setChains, storedOn } from '../../test/changes.ts'
 import { fiveNodes } from '../../test/five-nodes.ts'
 import type { RuleAnswer, Question } from '../question/question.ts'
-import { finishSteps } from './rules.ts'
+import { finishAnswerSteps } from './rules.ts'
 
 const remove = (...nodes: readonly number[]): Question => ({ step: 'remove', nodes: new Set(nodes) })
 const listCommands = (judged: RuleAnswer | null) => judged?.nextSteps.map(({ command }) => command)
@@ -80,7 +80,7 @@ describe('the steps', () => {
     builder.change(facts.ident, (ident) => ({ ...ident, ageSeconds: 2 }), 'N1')
     const { situation } = answerFor(builder, remove(4, 5))
     const judged = applyRule('node-still-used', builder, remove(4, 5)) ?? expect.unreachable()
-    const commands = finishSteps(judged, situation).map(({ command }) => command)
+    const commands = finishAnswerSteps(judged, situation).map(({ command }) => command)
     expect(commands.filter((command) => command?.includes('set-'))).toEqual([
       'restatectl nodes set-worker-state --nodes N4,N5 --worker-state draining',
     ])

@@ -2,12 +2,12 @@ import { type Action, type ActionDraft, preflight, type Snapshot } from '@restat
 import { kubectl } from '@restate-preflight/core/helpers'
 import { commandText, podsIn, toAction } from '@restate-preflight/core/host'
 import type { KubernetesPlace } from '@restate-preflight/core/model'
-import { flagsOf, type Question } from '../question/question.ts'
+import { listQuestionFlags, type Question } from '../question/question.ts'
 
 /** How to carry out a plan: by hand, or automatically. */
 export const waysToRun = (question: Question, snapshot: Snapshot): readonly Action[] => {
   const { step, to } = question
-  const flags = flagsOf(question)
+  const flags = listQuestionFlags(question)
   const withRun = (text: string, command: string): ActionDraft => ({
     text,
     command: preflight('plan', step === 'restart' ? 'rolling-restart' : step, ...flags, '--run', command),

@@ -74,7 +74,7 @@ export const whyNotBack = (
  * Why these nodes are not ready to serve; null if they are. A node reports that it is alive before it has joined the metadata store and its
  * replicas have caught up. Between two restarts, `can-i` waits for that.
  */
-export const whyNotReady = (
+export const whyNodesNotReady = (
   snapshot: Snapshot,
   nodes: readonly PlannedNode[],
   before?: Snapshot,

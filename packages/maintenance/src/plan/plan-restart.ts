@@ -5,7 +5,7 @@ import { type Asked, askCluster, type AskInput } from '../can-i/ask.ts'
 import type { PlanReport } from './plan-report.ts'
 import { customCheckRefuses, judgeNodeStep } from '../can-i/custom-checks.ts'
 import { type RuleAnswer, type Question, unlessAccepted } from '../question/question.ts'
-import { finishSteps } from '../can-i/rules.ts'
+import { finishAnswerSteps } from '../can-i/rules.ts'
 import { refuseIfUnknown, refuseUnderBan } from '../question/danger.ts'
 import type { KnownSituation } from '../question/situation.ts'
 import { nodeWouldExit } from '../can-i/would-exit.ts'
@@ -68,7 +68,7 @@ const buildPlanReport = (asked: Asked, { tool, checks }: PlanInput): PlanReport 
       ...base,
       stoppedBy: refusal.because,
       notes: refusal.blockers.slice(1).map(({ reason }) => `Also, ${reason}.`),
-      nextSteps: finishSteps(refusal, situation),
+      nextSteps: finishAnswerSteps(refusal, situation),
       exitCode: exitCodes.unsafe,
     }
   const nodes = nodesLeft(snapshot, to)
@@ -78,7 +78,7 @@ const buildPlanReport = (asked: Asked, { tool, checks }: PlanInput): PlanReport 
     return {
       ...base,
       stoppedBy: doubt.because,
-      nextSteps: finishSteps(doubt, situation),
+      nextSteps: finishAnswerSteps(doubt, situation),
       exitCode: exitCodes.inconclusive,
     }
   const notes = to === undefined ? [] : [...upgradeNotes(situation, to), ...changeNotes(situation, to)]

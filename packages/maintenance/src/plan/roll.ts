@@ -14,7 +14,7 @@ import {
   untilNothingMissing,
   type Wait,
   whyNotBack,
-  whyNotReady,
+  whyNodesNotReady,
 } from './node-return.ts'
 import { type PlannedNode, planQuestion, restartOrder } from './rolling-plan.ts'
 import { isBuildOf, stillNeedsRestart } from '../upgrade/path.ts'
@@ -160,10 +160,12 @@ const whyNotNext = (
   input: RollInput,
 ): string | null => {
   const progress = progressIn(snapshot, done, input)
-  if (progress === null) return whyNotReady(snapshot, [])
+  if (progress === null) return whyNodesNotReady(snapshot, [])
   const { left, mustServe } = progress
   const [away] = mustServe.flatMap((node) => whyNotBack(snapshot, node, { before: -1, to: input.to }) ?? [])
-  return away ?? (left.length === 0 && mustServe.length > 0 ? whyNotReady(snapshot, mustServe, before) : null)
+  return (
+    away ?? (left.length === 0 && mustServe.length > 0 ? whyNodesNotReady(snapshot, mustServe, before) : null)
+  )
 }
 
 const waitUntil = async (

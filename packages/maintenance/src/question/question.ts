@@ -34,11 +34,17 @@ export const sameQuestion = (
 ): Command => {
   const { step, nodes } = question
   const names = [...nodes].map((id) => all.find((node) => node.id === id)?.name ?? nodeKey(id))
-  return preflight('can-i', step, ...(names.length === 0 ? ['--max'] : names), ...flagsOf(question), ...flags)
+  return preflight(
+    'can-i',
+    step,
+    ...(names.length === 0 ? ['--max'] : names),
+    ...listQuestionFlags(question),
+    ...flags,
+  )
 }
 
 /** The flags that `can-i` and `plan` have in common. */
-export const flagsOf = ({ to, downtimeMs, accepted = [] }: Question): readonly string[] => [
+export const listQuestionFlags = ({ to, downtimeMs, accepted = [] }: Question): readonly string[] => [
   ...(to === undefined ? [] : ['--to', to]),
   ...(downtimeMs === undefined ? [] : ['--downtime', formatDuration(downtimeMs)]),
   ...(accepted.length === 0 ? [] : ['--accept', accepted.join()]),

@@ -1,11 +1,11 @@
 import { releasesBetween } from '@restate-preflight/core/host'
-import type { Path, Setting } from '../read/setting.ts'
+import type { SettingPath, Setting } from '../read/setting.ts'
 
 /** A setting that has lost its effect. */
 export interface Dropped {
   readonly since: string
   /** The key that replaces it. */
-  readonly instead: Path | undefined
+  readonly instead: SettingPath | undefined
 }
 
 /** What the release notes up to a version state about a setting. The server still parses a few that have no effect. */

@@ -9,7 +9,7 @@ import type { Configuration } from '../read/read-configuration.ts'
 import { maxRefusals, sortOutRefused } from './refused-settings.ts'
 import { isName, isPublic, isSimple, withoutWholeValues } from '../read/secrets.ts'
 import type { Dump, ServerComplaint, Server } from './server.ts'
-import { byId, idOf, keyFor, type Path, type Setting, type SettingsById } from '../read/setting.ts'
+import { byId, idOf, keyFor, type SettingPath, type Setting, type SettingsById } from '../read/setting.ts'
 import { notUnderstood, orElse } from '../read/launch.ts'
 import { startProblems } from './start-rules.ts'
 
@@ -132,7 +132,7 @@ const syntaxProblem = ({ message }: ServerComplaint, file: string | null): Setti
   return settingProblem('file-refused', reason, { file, line: Number(line) })
 }
 
-const ignoredKey = (setting: Setting, candidates: readonly Path[], values: Values): SettingProblem => {
+const ignoredKey = (setting: Setting, candidates: readonly SettingPath[], values: Values): SettingProblem => {
   const problem = (more: Partial<SettingProblem>) =>
     settingProblem('key-ignored', `${setting.key} is ignored`, { ...setting, ...more })
   const [path, ...others] = candidates

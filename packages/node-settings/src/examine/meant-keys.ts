@@ -1,6 +1,6 @@
 import { nearestWord } from '@restate-preflight/config'
 import type { Dump, Server } from './server.ts'
-import { idOf, leafOf, type Path, type Setting, tableOf } from '../read/setting.ts'
+import { idOf, leafOf, type SettingPath, type Setting, tableOf } from '../read/setting.ts'
 
 /** The keys that the user may have meant, for each ignored setting. There are several if nothing shows which one. */
 export const meantKeys = async (
@@ -8,7 +8,7 @@ export const meantKeys = async (
   ignored: readonly Setting[],
   read: readonly Setting[],
   dump: Dump,
-): Promise<ReadonlyMap<Setting, readonly Path[]>> => {
+): Promise<ReadonlyMap<Setting, readonly SettingPath[]>> => {
   const dumped = [...dump.settings.values()].map(({ path }) => path)
   const leaves = new Set(dumped.map(leafOf))
   const open = ignored
@@ -21,12 +21,16 @@ export const meantKeys = async (
 }
 
 /** The best matches among known keys. Keys that are `taken` are already set, so they are less likely. */
-const meantBy = (path: Path, known: readonly Path[], taken: ReadonlySet<string>): readonly Path[] => {
+const meantBy = (
+  path: SettingPath,
+  known: readonly SettingPath[],
+  taken: ReadonlySet<string>,
+): readonly SettingPath[] => {
   const leaf = leafOf(path)
   const table = tableMeantBy(path.slice(0, -1), tablesOf(known))
   const siblings = known.filter((key) => table !== undefined && tableOf(key) === idOf(table))
   const isRenamed = table !== undefined && idOf(table) !== tableOf(path)
-  const named = (keys: readonly Path[], name: string | null) =>
+  const named = (keys: readonly SettingPath[], name: string | null) =>
     keys.filter((key) => name !== null && squashed([leafOf(key)]) === squashed([name]))
   const inTable = [
     named(siblings, leaf),
@@ -52,7 +56,7 @@ const meantBy = (path: Path, known: readonly Path[], taken: ReadonlySet<string>)
 const maxGuessed = 20
 
 /** The keys that differ only in separators and case, or else by one letter in the same table. */
-const misspellingsOf = (path: Path, known: readonly Path[]): readonly Path[] => {
+const misspellingsOf = (path: SettingPath, known: readonly SettingPath[]): readonly SettingPath[] => {
   const same = known.filter((key) => squashed(key) === squashed(path))
   if (same.length > 0) return same
   const table = tableOf(path)
@@ -61,11 +65,11 @@ const misspellingsOf = (path: Path, known: readonly Path[]): readonly Path[] => 
 }
 
 /** The table itself if it is known, or else the one with the most similar name. */
-const tableMeantBy = (table: Path, tables: readonly Path[]): Path | undefined => {
+const tableMeantBy = (table: SettingPath, tables: readonly SettingPath[]): SettingPath | undefined => {
   const itself = tables.find((known) => squashed(known) === squashed(table))
   if (itself !== undefined) return itself
   const words = kebab(leafOf(table)).split('-')
-  const likeness = (known: Path): number => {
+  const likeness = (known: SettingPath): number => {
     if (known.length === 0) return 0
     const others = leafOf(known).split('-')
     const shared = others.filter((other) => nearestWord(other, words) !== null).length
@@ -87,10 +91,10 @@ const optionalKeys = async (
   ignored: readonly Setting[],
   read: readonly Setting[],
   dump: Dump,
-): Promise<readonly Path[]> => {
+): Promise<readonly SettingPath[]> => {
   const [any] = ignored
   if (any === undefined) return []
-  const printed = async (guesses: readonly Setting[]): Promise<readonly Path[] | null> => {
+  const printed = async (guesses: readonly Setting[]): Promise<readonly SettingPath[] | null> => {
     const outcome = await server.dump([...read, ...guesses])
     if (outcome.kind === 'refusal') return null
     return guesses.filter(({ id }) => outcome.settings.has(id)).map(({ path }) => path)
@@ -100,7 +104,7 @@ const optionalKeys = async (
   const echoed = (await printed(all.map((table) => guess(any, [...table, 'no-such-key'], '"x"')))) ?? []
   const tables = all.filter((table) => !echoed.some((path) => tableOf(path) === idOf(table)))
   const taken = new Set([...dump.settings.keys(), ...all.map(idOf), ...read.map(({ id }) => id)])
-  const among = async (some: readonly Setting[]): Promise<readonly Path[]> => {
+  const among = async (some: readonly Setting[]): Promise<readonly SettingPath[]> => {
     const guesses = some.flatMap((setting) => guessesFor(setting, tables)).filter(({ id }) => !taken.has(id))
     const found = await printed(guesses)
     if (found !== null || some.length === 1) return found ?? []
@@ -111,7 +115,7 @@ const optionalKeys = async (
   return [...new Map(found.map((path) => [idOf(path), path])).values()]
 }
 
-const guessesFor = (setting: Setting, tables: readonly Path[]): readonly Setting[] => {
+const guessesFor = (setting: Setting, tables: readonly SettingPath[]): readonly Setting[] => {
   const { path, form, text } = setting
   const leaf = kebab(leafOf(path))
   const whole = kebab(path.join('-'))
@@ -128,7 +132,7 @@ const guessesFor = (setting: Setting, tables: readonly Path[]): readonly Setting
   return paths.map((guessed) => guess(setting, guessed, isToml ? text : JSON.stringify(text)))
 }
 
-const guess = (setting: Setting, path: Path, text: string): Setting => ({
+const guess = (setting: Setting, path: SettingPath, text: string): Setting => ({
   ...setting,
   form: 'toml',
   path,
@@ -149,11 +153,11 @@ const slipsOf = (word: string): readonly string[] =>
 
 const letters = 'abcdefghijklmnopqrstuvwxyz-'.split('')
 
-const tablesOf = (keys: readonly Path[]): readonly Path[] => [
+const tablesOf = (keys: readonly SettingPath[]): readonly SettingPath[] => [
   ...new Map(keys.map((key) => [tableOf(key), key.slice(0, -1)])).values(),
 ]
 
-const squashed = (path: Path): string =>
+const squashed = (path: SettingPath): string =>
   path
     .join('')
     .toLowerCase()

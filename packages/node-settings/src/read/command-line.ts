@@ -1,4 +1,11 @@
-import { assignment, type Launch, notUnderstood, openPart, type Place, type Variable } from './launch.ts'
+import {
+  assignment,
+  type Launch,
+  notUnderstood,
+  openPart,
+  type SourcePlace,
+  type Variable,
+} from './launch.ts'
 import { keyFor } from './setting.ts'
 
 /** What shows whether a container runs the server. */
@@ -31,9 +38,9 @@ export const serversAmong = <One extends Container>(containers: readonly One[]):
  * The flags of the server, as the variables of the same meaning. `directive` is what the form calls the program.
  * @throws PreflightError RP1081 for another program, and for any argument whose effect is not known.
  */
-export const flagsOf = (
+export const readServerFlags = (
   { entrypoint: [program, ...first], args }: Pick<Container, 'entrypoint' | 'args'>,
-  { file, line }: Place,
+  { file, line }: SourcePlace,
   directive: string,
   fix = 'Correct the arguments, or pass the TOML file and the variables that the server gets.',
 ): Required<Pick<Launch, 'variables' | 'switches'>> => {

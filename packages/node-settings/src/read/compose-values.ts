@@ -1,10 +1,10 @@
 import type { Located } from '@restate-preflight/config'
 import type { PreflightError } from '@restate-preflight/core'
-import { notUnderstood, openPart, pipeFrom, type Place, type Variable } from './launch.ts'
+import { notUnderstood, openPart, pipeFrom, type SourcePlace, type Variable } from './launch.ts'
 import { matchesIn, textIn } from './settings-file.ts'
 
 /** The variables that placeholders refer to. */
-export type Known = ReadonlyMap<string, string | undefined>
+export type ComposeVariables = ReadonlyMap<string, string | undefined>
 
 /** Marks text that only Compose can resolve. It is harmless unless it reaches the server. */
 export const unresolved = '\uFFFF'
@@ -12,12 +12,12 @@ export const unresolved = '\uFFFF'
 export const composeFix = pipeFrom('docker compose config')
 
 export const needsCompose = (
-  place: Pick<Place, 'file'> | Place,
+  place: Pick<SourcePlace, 'file'> | SourcePlace,
   reason = 'this value depends on the shell, or on syntax that only Compose resolves',
 ): PreflightError => notUnderstood(place, reason, composeFix)
 
 /** Fills in `${NAME}` from `.env` and from its default. If this shell has another value, it is not clear which one is meant. */
-export const filledIn = (text: string, known: Known): string =>
+export const filledIn = (text: string, known: ComposeVariables): string =>
   text.replaceAll(
     /\$(?:\$|([a-z_]\w*)|\{([a-z_]\w*)(?:(:?[-?])([^{}$]*))?\}|\{[^}]*\}*)/gi,
     (whole, bare?: string, braced?: string, operator?: string, fallback?: string) => {
@@ -31,7 +31,7 @@ export const filledIn = (text: string, known: Known): string =>
     },
   )
 
-export const interpolated = (value: Located, known: Known): Located => {
+export const interpolated = (value: Located, known: ComposeVariables): Located => {
   const { text, items, fields, style } = value
   return {
     ...value,
@@ -42,7 +42,7 @@ export const interpolated = (value: Located, known: Known): Located => {
 }
 
 /** Reads `.env` or an `env_file`. Unlike in a shell, a value without quotes runs to the end of its line. */
-export const dotEnvVariables = (file: string, known: Known): readonly Variable[] => {
+export const dotEnvVariables = (file: string, known: ComposeVariables): readonly Variable[] => {
   const earlier = new Map(known)
   return matchesIn(textIn(file), entry).flatMap(({ line, match: [whole, key, single, double, bare] }) => {
     if (/^\s*(?:#|$)/.test(whole)) return []

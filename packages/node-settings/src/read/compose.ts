@@ -1,13 +1,13 @@
 import { existsSync, statSync } from 'node:fs'
 import { basename, join, posix } from 'node:path'
 import type { Located } from '@restate-preflight/config'
-import { type Container, flagsOf, serversAmong, wordsOf } from './command-line.ts'
+import { type Container, readServerFlags, serversAmong, wordsOf } from './command-line.ts'
 import {
   composeFix,
   dotEnvVariables,
   filledIn,
   interpolated,
-  type Known,
+  type ComposeVariables,
   needsCompose,
   unresolved,
 } from './compose-values.ts'
@@ -57,7 +57,7 @@ const addProfile =
 interface Project {
   readonly file: string
   readonly documents: readonly Located[]
-  readonly known: Known
+  readonly known: ComposeVariables
   readonly isResolved: boolean
 }
 
@@ -138,7 +138,7 @@ const launchOf = (service: Service, project: Project): Launch => {
   }
   if ([...entrypoint, ...args].some((word) => word.includes(unresolved))) throw needsCompose(place)
   const fix = project.isResolved ? undefined : composeFix
-  const flags = flagsOf(service, place, 'the entrypoint', fix)
+  const flags = readServerFlags(service, place, 'the entrypoint', fix)
   const own = each(parts, 'environment')
     .flatMap(environmentOf)
     .map((one) =>

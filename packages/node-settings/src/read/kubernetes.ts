@@ -11,7 +11,7 @@ import {
   pipeFrom,
   type Variable,
 } from './launch.ts'
-import { commandOf, containerLaunch, presetVariables } from './pod-container.ts'
+import { readContainerCommand, containerLaunch, presetVariables } from './pod-container.ts'
 
 /** The servers in Kubernetes manifests: each `RestateCluster`, and the containers of workloads with their ConfigMaps. */
 export const manifestLaunches = (objects: readonly Located[], file: string): readonly Launch[] => {
@@ -19,7 +19,7 @@ export const manifestLaunches = (objects: readonly Located[], file: string): rea
     .filter((object) => /^(?:StatefulSet|Deployment|DaemonSet|Pod)$/.test(kindOf(object)))
     .flatMap((workload) =>
       itemsOf(at(podOf(workload), 'containers')).map((container) => ({
-        ...commandOf(container),
+        ...readContainerCommand(container),
         workload,
         container,
         name: at(container, 'name')?.text ?? '',

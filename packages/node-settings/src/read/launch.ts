@@ -25,7 +25,7 @@ export interface Launch {
 /** A TOML file, or TOML inside a YAML file. */
 export type TomlSource = string | Located
 
-export type Place = Omit<Origin, 'key'>
+export type SourcePlace = Omit<Origin, 'key'>
 
 /** A variable of any program. Without a text, it has no value. */
 export interface Variable extends Origin {
@@ -44,7 +44,7 @@ export const orElse = (advice: string, other: string | undefined): string =>
   other === undefined ? advice : `${advice} Or ${other.charAt(0).toLowerCase()}${other.slice(1)}`
 
 /** `NAME=VALUE` or `NAME`. */
-export const assignment = (word: string, { file, line }: Place): Variable => {
+export const assignment = (word: string, { file, line }: SourcePlace): Variable => {
   const [key = '', ...rest] = word.split('=')
   return { file, line, key, text: rest.length === 0 ? undefined : rest.join('=') }
 }
@@ -89,7 +89,7 @@ export const notUnderstood = (
   })
 
 /** The error for a template. */
-export const notRendered = (place: Place): PreflightError =>
+export const notRendered = (place: SourcePlace): PreflightError =>
   notUnderstood(
     place,
     'this line has a placeholder of a template',

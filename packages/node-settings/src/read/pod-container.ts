@@ -1,5 +1,5 @@
 import type { Located } from '@restate-preflight/config'
-import { type Container, flagsOf } from './command-line.ts'
+import { type Container, readServerFlags } from './command-line.ts'
 import { isForServer } from './env-settings.ts'
 import { at, itemsOf, type Launch, notUnderstood, openPart, type Variable } from './launch.ts'
 
@@ -32,9 +32,9 @@ export const containerLaunch = (container: Located, { before, referred }: Surrou
         : referred?.(reference)
     if (text !== null) own.push({ key, file, line, text: text ?? openPart })
   }
-  const { entrypoint, args } = commandOf(container)
+  const { entrypoint, args } = readContainerCommand(container)
   const inWord = (word: string): string => expanded(word, [...before, ...own])
-  const flags = flagsOf(
+  const flags = readServerFlags(
     { entrypoint: entrypoint.map(inWord), args: args.map(inWord) },
     at(container, 'args') ?? at(container, 'command') ?? container,
     'the command',
@@ -46,7 +46,7 @@ export const containerLaunch = (container: Located, { before, referred }: Surrou
   }
 }
 
-export const commandOf = (container: Located): Pick<Container, 'entrypoint' | 'args'> => {
+export const readContainerCommand = (container: Located): Pick<Container, 'entrypoint' | 'args'> => {
   const words = (key: string): readonly string[] => itemsOf(at(container, key)).map(({ text = '' }) => text)
   return { entrypoint: words('command'), args: words('args') }
 }

@@ -1,7 +1,14 @@
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { basename, isAbsolute, join, resolve } from 'node:path'
-import { flagsOf, wordsOf } from './command-line.ts'
-import { assignment, type Launch, notUnderstood, openPart, type Place, type Variable } from './launch.ts'
+import { readServerFlags, wordsOf } from './command-line.ts'
+import {
+  assignment,
+  type Launch,
+  notUnderstood,
+  openPart,
+  type SourcePlace,
+  type Variable,
+} from './launch.ts'
 import { shownPath } from './secrets.ts'
 import { matchesIn, type Source, stdin, textIn } from './settings-file.ts'
 
@@ -33,7 +40,7 @@ export const systemdLaunch = (sources: readonly Source[], file: string): Launch 
   const args = /^[-+!]*:/.test(program ?? '')
     ? words
     : words.flatMap((word) => expanded({ ...start, value: word }, environment, notes.length > 0))
-  const flags = flagsOf(
+  const flags = readServerFlags(
     { entrypoint: program === undefined ? [] : [program.replace(/^[-+!:]+/, '')], args },
     start,
     'ExecStart',
@@ -74,7 +81,7 @@ export const systemdVariables = ({ file, text }: Source): readonly Variable[] =>
     })
   })
 
-interface Directive extends Place {
+interface Directive extends SourcePlace {
   readonly value: string
 }
 

@@ -1,25 +1,29 @@
 import { getStaticTOMLValue, parseTOML, type AST } from 'toml-eslint-parser'
-import { idOf, type Path, type Setting } from './setting.ts'
+import { idOf, type SettingPath, type Setting } from './setting.ts'
 
 /**
  * The keys of a TOML text with their lines, in the order of the text. It accepts TOML 1.1, and leaves it to the server to be stricter.
  * @throws ParseError for invalid TOML, and RangeError if it is nested too deeply.
  */
 export const tomlSettings = (source: string, file: string): readonly Setting[] => {
-  const settingAt = (path: Path, line: number, text: string, value?: AST.TOMLContentNode): Setting => {
+  const settingAt = (path: SettingPath, line: number, text: string, value?: AST.TOMLContentNode): Setting => {
     if (path.length > maxNesting) throw new RangeError('nested too deeply')
     const id = idOf(path)
     const contents = value === undefined ? [] : contentsOf(value, path.length)
     const scalar = value?.type === 'TOMLValue' ? String(value.value) : null
     return { form: 'toml', key: id, id, path, file, line, text, scalar, contents }
   }
-  const inPairs = (pairs: readonly AST.TOMLKeyValue[], table: Path, line: number): readonly Setting[] =>
+  const inPairs = (
+    pairs: readonly AST.TOMLKeyValue[],
+    table: SettingPath,
+    line: number,
+  ): readonly Setting[] =>
     pairs.length === 0
       ? [settingAt(table, line, '{}')]
       : pairs.flatMap(({ key, value, loc }) =>
           inValue(value, [...table, ...getStaticTOMLValue(key)], loc.start.line),
         )
-  const inValue = (value: AST.TOMLContentNode, path: Path, line: number): readonly Setting[] => {
+  const inValue = (value: AST.TOMLContentNode, path: SettingPath, line: number): readonly Setting[] => {
     if (value.type === 'TOMLInlineTable') return inPairs(value.body, path, line)
     if (value.type === 'TOMLArray' && isListOfTables(value))
       return value.elements.flatMap((table, index) => inValue(table, [...path, index], table.loc.start.line))

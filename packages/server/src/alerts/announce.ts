@@ -8,7 +8,7 @@ import {
   incidentOf,
   stableId,
   type Transition,
-  type Watched,
+  type WatchedSchedule,
 } from './state.ts'
 import { servicesSchedule } from './unrelated.ts'
 
@@ -22,7 +22,7 @@ interface News extends Pick<Incident, 'condition' | 'waived'> {
 }
 
 /** Opens, changes or ends the incident of a schedule with an alert. */
-export const announce = (state: AlertState, watched: Watched, news: News): Transition => {
+export const announce = (state: AlertState, watched: WatchedSchedule, news: News): Transition => {
   const { change, condition, waived, content } = news
   const times = change === 'resolved' ? endProblems(news.times, content.changedAt) : news.times
   const since = times.problems[0]?.since ?? content.changedAt

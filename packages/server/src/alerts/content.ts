@@ -14,7 +14,7 @@ const maxNew = 50
 const maxDetails = 300
 
 /** What the receivers know before an alert. */
-export interface Known {
+export interface AnnouncedProblems {
   /** The keys of problems and outages. */
   readonly keys: readonly string[]
   readonly stoppedPartitions?: number | undefined
@@ -25,7 +25,7 @@ export const alertContentOf = (
   cluster: string,
   report: Report,
   waived: readonly string[],
-  known: Known = { keys: [] },
+  known: AnnouncedProblems = { keys: [] },
 ): AlertContent => {
   const added = failingFindings(report).filter((one) =>
     problemsIn([one]).some((key) => !known.keys.includes(key)),
@@ -101,7 +101,12 @@ const describeFirstFix = (steps: readonly Action[]): string | null => {
 }
 
 /** The headline of a report names its worst problem. If that is known, the new finding comes first. */
-const answerAbout = (added: readonly Finding[], cluster: string, report: Report, known: Known): string => {
+const answerAbout = (
+  added: readonly Finding[],
+  cluster: string,
+  report: Report,
+  known: AnnouncedProblems,
+): string => {
   const { answer } = namedHeadline(cluster, report)
   const { impact } = report.cluster
   const outages = outageKeysIn(

@@ -4,7 +4,7 @@ import type { Report } from '@restate-preflight/engine'
 import { alertAfter } from './alert.ts'
 import { alertConditionOf, unknownCondition, waivedProblems } from './condition.ts'
 import { alertContentOf } from './content.ts'
-import { type AlertState, noIncidents, stableId, type Watched } from './state.ts'
+import { type AlertState, noIncidents, stableId, type WatchedSchedule } from './state.ts'
 
 /** What earlier releases kept in a file next to the history: by the ID of a webhook, the last state of each cluster that it has received. */
 export type EarlierAlerts = Readonly<Record<string, Readonly<Record<string, unknown>> | null>>
@@ -25,7 +25,7 @@ export const readEarlierAlerts = (file: string): EarlierAlerts => {
  */
 export const stateFromEarlier = (
   received: readonly unknown[],
-  watched: Watched,
+  watched: WatchedSchedule,
   report: Report,
 ): AlertState => {
   if (!received.some((state) => state === 'failing' || state === 'inconclusive')) return noIncidents

@@ -5,11 +5,11 @@ import { describe, expect, it } from 'vitest'
 import { failing, reportOf, waiverOf } from '../../test/reports.ts'
 import type { Alert } from './alert.ts'
 import { afterRun } from './incidents.ts'
-import { alertStateIn, noIncidents, type Watched } from './state.ts'
+import { alertStateIn, noIncidents, type WatchedSchedule } from './state.ts'
 import { onlyProfiles, whenOutdated } from './without-run.ts'
 import { alertBodyOf } from './message.ts'
 
-const shop: Watched = {
+const shop: WatchedSchedule = {
   cluster: 'shop',
   profile: 'default',
   failsSoon: () => true,
@@ -30,7 +30,7 @@ const audited = (cluster: ClusterBuilder): Promise<Report> =>
 const since = (checkedAt: string) => ({ checkedAt, now: new Date().toISOString(), maxAgeMs: 60_000 })
 
 /** The alerts after each report. The state is stored as JSON in between. */
-const playFor = async (watched: Watched, reports: readonly Promise<Report>[]) => {
+const playFor = async (watched: WatchedSchedule, reports: readonly Promise<Report>[]) => {
   let state = noIncidents
   const steps = (await Promise.all(reports)).map((report): readonly Alert[] => {
     const next = afterRun(state, { ...watched, profile: report.run.profile }, report)

@@ -28,10 +28,10 @@ import {
   type AlertState,
   type Incident,
   incidentOf,
-  scheduleOf,
+  findIncidentSchedule,
   type Suspicion,
   type Transition,
-  type Watched,
+  type WatchedSchedule,
 } from './state.ts'
 import { withUnrecovered } from './unrecovered.ts'
 import {
@@ -58,7 +58,7 @@ const noRecord: ProblemRecord = { problems: [], previousRunAt: null }
 /** Decides what a check changes. The same input gives the same alerts with the same IDs. `record` is missing if the run could not be recorded. */
 export const afterRun = (
   stored: AlertState,
-  watched: Watched,
+  watched: WatchedSchedule,
   report: Report,
   record = noRecord,
 ): Transition => {
@@ -103,7 +103,7 @@ const updateIncident = (incident: Incident, record: ProblemRecord): Incident => 
 }
 
 /** Judges a run of the first schedule, with its services apart if their problems have an incident of their own. */
-const judgeParts = (before: AlertState, watched: Watched, run: Run): Transition => {
+const judgeParts = (before: AlertState, watched: WatchedSchedule, run: Run): Transition => {
   const { whole } = run
   const state = hasClusterProblem(whole) ? setServicesAside(before, watched.profile) : before
   if (!areServicesApart(state, watched.profile, whole)) {
@@ -123,16 +123,16 @@ const judgeParts = (before: AlertState, watched: Watched, run: Run): Transition 
  */
 const takenOver = (
   state: AlertState,
-  { profile, profiles, failsSoon }: Watched,
+  { profile, profiles, failsSoon }: WatchedSchedule,
   report: Report,
 ): AlertState => {
   const now = alertConditionOf(report)
   if (now === null || incidentOf(state, profile) !== undefined) return state
   const isSeen = (key: string) => now.problems.includes(key)
   const taken = state.incidents.find((incident) => {
-    if (scheduleOf(incident) === servicesSchedule) return false
+    if (findIncidentSchedule(incident) === servicesSchedule) return false
     const { problems = [], affectsCalls = false, isBlind = false } = incident.condition ?? {}
-    const isScheduled = profiles.includes(scheduleOf(incident))
+    const isScheduled = profiles.includes(findIncidentSchedule(incident))
     if ((affectsCalls || isBlind) && (failsSoon !== null || !isScheduled)) return true
     if (isScheduled) return (problems.length > 0 || affectsCalls || isBlind) && problems.every(isSeen)
     return now.isBlind || problems.length === 0 || problems.some(isSeen)
@@ -141,7 +141,7 @@ const takenOver = (
   return { ...state, incidents }
 }
 
-const judged = (before: AlertState, watched: Watched, report: Report, run: Run): Transition => {
+const judged = (before: AlertState, watched: WatchedSchedule, report: Report, run: Run): Transition => {
   const { profile } = watched
   const { whole, record } = run
   const isFirst = profile === watched.profiles[0] || profile === servicesSchedule
@@ -212,10 +212,10 @@ const judged = (before: AlertState, watched: Watched, report: Report, run: Run):
 /** What other schedules report, and what the most frequent one is about to. */
 const conditionsOfOthers = (
   state: AlertState,
-  { profile, profiles: [first] }: Watched,
+  { profile, profiles: [first] }: WatchedSchedule,
 ): readonly AlertCondition[] =>
   [
-    ...state.incidents.filter((incident) => scheduleOf(incident) !== profile),
+    ...state.incidents.filter((incident) => findIncidentSchedule(incident) !== profile),
     ...state.suspicions.filter((one) => one.profile === first && first !== profile),
   ].flatMap(({ condition }) => condition ?? [])
 

@@ -6,7 +6,7 @@ import { withoutOutages } from '../open-problems.ts'
 import { type AlertCondition, alertConditionOf, failingFindings, problemsIn } from './condition.ts'
 
 /** The part of a report that one schedule alerts about. Each problem belongs to the incident of one schedule. */
-export interface Share {
+export interface ScheduleShare {
   /** Null if nothing is left. */
   readonly condition: AlertCondition | null
   /** The report without what other schedules alert about; the whole report if nothing is left. */
@@ -26,7 +26,7 @@ export interface Reported {
  * Outages and restarts are left to a schedule that runs within minutes, because a slower one would go on reporting them long after their end.
  * Findings that do not fail that schedule are never left to it, and neither is what has been reported already.
  */
-export const shareOf = (report: Report, { own, others, failsSoon }: Reported): Share => {
+export const shareOf = (report: Report, { own, others, failsSoon }: Reported): ScheduleShare => {
   const known = own === null ? [] : keysOf(own)
   const isKnown = (key: string): boolean => known.includes(key)
   const taken = new Set(others.flatMap(keysOf).filter((key) => !isKnown(key)))

@@ -48,7 +48,7 @@ export interface Transition {
 }
 
 /** A schedule of a cluster. */
-export interface Watched extends AlertSubject {
+export interface WatchedSchedule extends AlertSubject {
   /** The profiles of all schedules of the cluster. The first one is the most frequent. */
   readonly profiles: readonly string[]
   /** Whether a finding fails the first schedule. Null unless that schedule runs again within minutes. */
@@ -69,7 +69,7 @@ export const stableId = (...parts: readonly string[]): string =>
   createHash('sha256').update(parts.join('\n')).digest('hex').slice(0, 16)
 
 export const incidentOf = ({ incidents }: AlertState, profile: string): Incident | undefined =>
-  incidents.find((incident) => scheduleOf(incident) === profile)
+  incidents.find((incident) => findIncidentSchedule(incident) === profile)
 
 /** The profile whose checks continue an incident. */
-export const scheduleOf = ({ schedule, last }: Incident): string => schedule ?? last.profile
+export const findIncidentSchedule = ({ schedule, last }: Incident): string => schedule ?? last.profile

@@ -14,16 +14,16 @@ import {
   type AlertState,
   type Incident,
   incidentOf,
-  scheduleOf,
+  findIncidentSchedule,
   type Transition,
-  type Watched,
+  type WatchedSchedule,
 } from './state.ts'
 import { setServicesAside } from './unrelated.ts'
 
 /** Reports that a check has ended with an error instead of a report. For a frequent schedule, `whenOutdated` does that. */
 export const whenFailed = (
   state: AlertState,
-  watched: Watched,
+  watched: WatchedSchedule,
   error: ErrorRecord,
   now: string,
 ): Transition => {
@@ -48,7 +48,7 @@ export const whenFailed = (
 /** Reports that no check has ended since `checkedAt`, unless another process has recorded one within `maxAgeMs`. */
 export const whenOutdated = (
   before: AlertState,
-  watched: Watched,
+  watched: WatchedSchedule,
   {
     checkedAt,
     now,
@@ -78,7 +78,7 @@ export const whenOutdated = (
 /** Closes the incidents of all other schedules, because nothing would ever end them. */
 export const onlyProfiles = (state: AlertState, profiles: readonly string[], now: string): Transition => {
   const [kept, closed] = [true, false].map((isKept) =>
-    state.incidents.filter((incident) => profiles.includes(scheduleOf(incident)) === isKept),
+    state.incidents.filter((incident) => profiles.includes(findIncidentSchedule(incident)) === isKept),
   )
   return {
     state: {
@@ -89,7 +89,7 @@ export const onlyProfiles = (state: AlertState, profiles: readonly string[], now
     alerts: (closed ?? []).map((incident) => {
       const { last, peak, times } = incident
       const text = {
-        answer: `${last.cluster} is no longer checked with the profile ${impliedSchedules.includes(scheduleOf(incident)) ? last.profile : scheduleOf(incident)}`,
+        answer: `${last.cluster} is no longer checked with the profile ${impliedSchedules.includes(findIncidentSchedule(incident)) ? last.profile : findIncidentSchedule(incident)}`,
         effect: 'It is unknown whether the problem has ended.',
         fix: null,
       }

@@ -4,13 +4,13 @@ import { failing, reportOf, waiverOf } from '../../test/reports.ts'
 import { summaryOf } from '../summary.ts'
 import type { DashboardTimeline } from '../timeline.ts'
 import { clusterPage as clusterParts } from './cluster.ts'
-import { documentOf } from './document.ts'
+import { drawDocument } from './document.ts'
 import { overviewPage as overviewParts, type OverviewRow } from './overview.ts'
 
 const clusterPage = (input: Omit<Parameters<typeof clusterParts>[0], 'incidents'>): string =>
-  documentOf(clusterParts({ ...input, incidents: null }))
+  drawDocument(clusterParts({ ...input, incidents: null }))
 
-const overviewPage = (rows: readonly OverviewRow[]): string => documentOf(overviewParts(rows, null))
+const overviewPage = (rows: readonly OverviewRow[]): string => drawDocument(overviewParts(rows, null))
 
 const clusterOf = async (name: string, builder = clusterBuilder()) => {
   const report = await reportOf(name, builder)

@@ -46,7 +46,7 @@ export const missingPage = (title: string, reason: string, cluster?: NamedCluste
 })
 
 /** A page with the problems of `serve` itself. Its script replaces the title, the icon and `main` when a cluster changes. */
-export const documentOf = (
+export const drawDocument = (
   { title, tone, main, cluster, isUnchecked = false }: DashboardPage,
   notices: readonly string[] = [],
 ): string =>

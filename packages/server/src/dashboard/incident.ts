@@ -14,7 +14,7 @@ import { problemsIn } from '../alerts/condition.ts'
 import type { IncidentPast } from '../alerts/incident-past.ts'
 import type { IncidentSummary } from '../alerts/incident-summary.ts'
 import { findEndOfHold } from '../alerts/relapses.ts'
-import { type AlertState, type Incident, incidentOf, scheduleOf } from '../alerts/state.ts'
+import { type AlertState, type Incident, incidentOf, findIncidentSchedule } from '../alerts/state.ts'
 import { selectPart, servicesSchedule } from '../alerts/unrelated.ts'
 import type { LiveCluster } from '../live.ts'
 import { clusterPath, runbookPath } from '../paths.ts'
@@ -87,10 +87,11 @@ const explainDelay = ({
       <strong>${timeElement(until)}</strong>. If it returns by then, this incident continues without a new
       alert.
     </p>`
-  const isOfAudit = watched?.cluster.others.some(({ run }) => run.profile === scheduleOf(open)) === true
+  const isOfAudit =
+    watched?.cluster.others.some(({ run }) => run.profile === findIncidentSchedule(open)) === true
   return html`<p class="banner">
     The message about its end follows with the next
-    ${isOfAudit ? `run of the profile ${printable(scheduleOf(open))}` : 'check'}.
+    ${isOfAudit ? `run of the profile ${printable(findIncidentSchedule(open))}` : 'check'}.
   </p>`
 }
 
@@ -132,13 +133,13 @@ const describeOpen = ({
 
 /** The latest report of the schedule that continues an incident. Early warnings come from the regular check. */
 const findReport = (incident: Incident, { report, others }: LiveCluster): Report | null =>
-  others.find(({ run }) => run.profile === scheduleOf(incident)) ?? report
+  others.find(({ run }) => run.profile === findIncidentSchedule(incident)) ?? report
 
 /** The part of the latest regular check that an incident is about. Null for an audit or an early warning, and if the gate passes. */
 const findOwnPart = (incident: Incident, state: AlertState, report: Report): Report | null => {
   if (report.gate.passed) return null
-  if (scheduleOf(incident) === servicesSchedule) return selectPart(report, 'services')
-  if (scheduleOf(incident) !== report.run.profile) return null
+  if (findIncidentSchedule(incident) === servicesSchedule) return selectPart(report, 'services')
+  if (findIncidentSchedule(incident) !== report.run.profile) return null
   return incidentOf(state, servicesSchedule) === undefined ? report : selectPart(report, 'cluster')
 }
 

@@ -11,7 +11,7 @@ import { selfReport } from '../self-report.ts'
 import { servicePastOf } from '../service-past.ts'
 import { summaryOf } from '../summary.ts'
 import { clusterPage } from './cluster.ts'
-import { documentOf } from './document.ts'
+import { drawDocument } from './document.ts'
 import { overviewPage } from './overview.ts'
 import { servicePage } from './service.ts'
 
@@ -67,9 +67,9 @@ const pagesOf = (report: Report, name = 'Cart', ageMs = 0) => {
   const summary = summaryOf(cluster, 60_000, Date.now() + ageMs)
   const own = servicePage({ report, summary, service: name, past: null, periodMs: 900_000 })
   return {
-    overview: documentOf(overviewPage([{ summary, past: null }], null)),
-    cluster: documentOf(clusterPage({ cluster, summary, timeline: null, incidents: null, last: '1h' })),
-    service: own && documentOf(own),
+    overview: drawDocument(overviewPage([{ summary, past: null }], null)),
+    cluster: drawDocument(clusterPage({ cluster, summary, timeline: null, incidents: null, last: '1h' })),
+    service: own && drawDocument(own),
   }
 }
 

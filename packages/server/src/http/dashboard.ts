@@ -10,7 +10,7 @@ import { summarizeIncident } from '../alerts/incident-summary.ts'
 import type { Audit } from '../audits.ts'
 import { alertsPage } from '../dashboard/alerts.ts'
 import { clusterPage } from '../dashboard/cluster.ts'
-import { documentOf, missingPage, type DashboardPage } from '../dashboard/document.ts'
+import { drawDocument, missingPage, type DashboardPage } from '../dashboard/document.ts'
 import { incidentPage } from '../dashboard/incident.ts'
 import { incidentsPage } from '../dashboard/incidents.ts'
 import { overviewPage } from '../dashboard/overview.ts'
@@ -50,7 +50,7 @@ export const dashboard = (input: DashboardInput): Hono => {
     'dashboard.js': { type: 'text/javascript', text: read('dashboard.js') },
     'dashboard.css': { type: 'text/css', text: style + read('dashboard.css') },
   }
-  const shown = async (page: DashboardPage) => documentOf(page, await notices())
+  const shown = async (page: DashboardPage) => drawDocument(page, await notices())
   const summaryOf = (name: string | undefined) => {
     const cluster = name === undefined ? undefined : live.get(name)
     return cluster && summarize(cluster)

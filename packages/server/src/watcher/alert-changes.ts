@@ -1,4 +1,4 @@
-import { type AlertState, noIncidents, type Transition, type Watched } from '../alerts/state.ts'
+import { type AlertState, noIncidents, type Transition, type WatchedSchedule } from '../alerts/state.ts'
 import type { AlertUpdate } from '../fleet/ledger.ts'
 import type { WatchedCluster } from '../setup.ts'
 import type { TaskContext } from './task-context.ts'
@@ -32,7 +32,7 @@ export const describeSchedule = (
   { name, schedules }: WatchedCluster,
   profile: string,
   profiles: readonly string[],
-): Watched => {
+): WatchedSchedule => {
   const { cron, intervalMs, failsOn } = schedules.find((one) => one.profile === profiles[0]) ?? schedules[0]
   const pauseMs = cron === undefined ? intervalMs : cron.next(clock.now()) - clock.now()
   return {

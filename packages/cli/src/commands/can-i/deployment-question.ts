@@ -31,7 +31,7 @@ export interface QuestionWithReads {
  * An ID, or an address without secrets.
  * @throws PreflightError RP1050
  */
-export const deploymentNamed = (name: string | undefined): string | undefined =>
+export const parseDeploymentWord = (name: string | undefined): string | undefined =>
   name === undefined || name.startsWith('dp_') ? name : parseDeploymentAddress(name).shown
 
 /**
@@ -54,7 +54,7 @@ export const askToRemove = (
   if (unused === (name !== undefined))
     throw usage('Name the deployment with can-i remove deployment ID|URL, or use --unused, but not both.')
   return {
-    question: { step: 'remove-deployment', deployment: deploymentNamed(name) ?? null },
+    question: { step: 'remove-deployment', deployment: parseDeploymentWord(name) ?? null },
     reads: { fact: 'attempts' },
   }
 }

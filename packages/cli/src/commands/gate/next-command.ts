@@ -2,7 +2,7 @@ import { PreflightError } from '@restate-preflight/core'
 import { exitCodes, type Report } from '@restate-preflight/engine'
 import { printable } from '@restate-preflight/reporters/formats'
 import { standardStreams } from '../../output/streams.ts'
-import { describeError } from '../../running/errors.ts'
+import { formatCommandError } from '../../running/errors.ts'
 import { type NotStarted, runCommand } from '../../processes/run-command.ts'
 
 interface NextFlags {
@@ -38,5 +38,5 @@ const explainNotStarted = (name: string, { reason, isCancelled }: NotStarted, fl
     return
   }
   const error = new PreflightError('RP1018', `${name} could not be started: ${reason}`, { target: name })
-  process.stderr.write(describeError(error, [], standardStreams(flags['no-color']).stderr))
+  process.stderr.write(formatCommandError(error, [], standardStreams(flags['no-color']).stderr))
 }

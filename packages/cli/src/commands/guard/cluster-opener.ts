@@ -2,7 +2,7 @@ import type { PlannedCollector } from '@restate-preflight/engine'
 import type { KubernetesApi } from '@restate-preflight/kubernetes'
 import type { GuardProcess } from '@restate-preflight/kubernetes/guard'
 import { connect } from '../../connect/connection.ts'
-import { type BanSearch, findHistory, openBanHistory } from '../../history/ban-history.ts'
+import { type BanHistoryInput, findHistory, openBanHistory } from '../../history/ban-history.ts'
 import { findSharedRun } from '../../history/shared-run.ts'
 import { showProgress } from '../../output/progress.ts'
 import { openSource } from '../../connect/source.ts'
@@ -17,7 +17,7 @@ const maxHistoryMs = 2_000
  * @throws PreflightError if the addresses or TLS files in the settings are invalid.
  */
 export const clusterOpener = async (
-  search: BanSearch,
+  search: BanHistoryInput,
   api: KubernetesApi,
   collectors: readonly PlannedCollector[],
 ): Promise<Pick<GuardProcess, 'openCluster' | 'openHistory' | 'askNode'>> => {

@@ -9,7 +9,7 @@ import {
   reportSchemaVersion,
 } from '@restate-preflight/engine'
 import { advised, nodeIn } from './access.ts'
-import { summaryOf } from './get.ts'
+import { dropBody } from './get.ts'
 import type { OperandContents } from './operands.ts'
 
 /** The differences between two sources. If the store does not have a key, a cache with version 0 is not a difference. */
@@ -54,7 +54,7 @@ const findCompressed = (
     const [before, after] = places.map(({ contents }) => contents.get(key))
     if (before == null || after == null || ![before.codec, after.codec].includes(codecs.zstdBilrost))
       return []
-    return { key, before: summaryOf(before), after: summaryOf(after) }
+    return { key, before: dropBody(before), after: dropBody(after) }
   })
 
 const bothEmpty = (key: string, ...places: readonly OperandContents[]): boolean =>

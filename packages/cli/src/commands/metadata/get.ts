@@ -74,7 +74,7 @@ export const getReport = ({ reader, read }: GetResult, { key, redact }: GetReque
       const isDumped = content.failure !== null && !mayHoldSecrets(key)
       return {
         ...nothing,
-        summary: summaryOf(content),
+        summary: dropBody(content),
         redacted: hasBody && redact && mayHoldSecrets(key),
         value: hasBody ? selectBody(key, read) : null,
         dump: isDumped ? dumpLines(raw, dumpedBytes) : [],
@@ -88,7 +88,7 @@ export const getReport = ({ reader, read }: GetResult, { key, redact }: GetReque
  * The whole value for `restatectl metadata put`.
  * @throws PreflightError RP1007 if JSON cannot represent it.
  */
-export const documentOf = (key: string, raw: Uint8Array): string => {
+export const buildPutDocument = (key: string, raw: Uint8Array): string => {
   const json = toRestatectlJson(raw)
   if (json !== null) return `${json}\n`
   const problem =
@@ -108,7 +108,7 @@ const selectBody = (key: string, { content: { object }, raw }: PresentRead): Jso
 }
 
 /** A content without its body. */
-export const summaryOf = ({
+export const dropBody = ({
   object: _,
   ...summary
 }: MetadataSummary & { readonly object: unknown }): MetadataSummary => summary

@@ -92,7 +92,7 @@ Exit codes: 0 the key exists and can be decoded, 1 the key does not exist or can
     using run = startRun(flags, withoutDefaultTimeout(settings, flags), { prepared: null })
     const { signal } = run
     const { connect } = await import('../../connect/connection.ts')
-    const { documentOf, getExitCode, getReport, readOne } = await import('./get.ts')
+    const { buildPutDocument, getExitCode, getReport, readOne } = await import('./get.ts')
     const { json, metadataGetPretty } = await import('@restate-preflight/reporters')
     if (flags.from !== undefined) {
       const { getReportOf } = await import('./in-snapshot.ts')
@@ -130,7 +130,7 @@ Exit codes: 0 the key exists and can be decoded, 1 the key does not exist or can
       if (format === 'json') writeOutput(json(report), file, mode)
       else if (format === 'pretty') writeOutput(pretty(), file, mode)
       else if (format === 'restatectl' && raw !== null && report.error === null)
-        writeOutput(documentOf(args.key, raw), file, mode)
+        writeOutput(buildPutDocument(args.key, raw), file, mode)
       // There is no value to print. The reason is written to stderr, so that it does not end up in a pipe.
       else if (raw === null || format === 'restatectl') process.stderr.write(pretty())
       else writeOutput(format === 'raw' ? raw : `${dumpLines(raw).join('\n')}\n`, file, mode)

@@ -24,8 +24,8 @@ Exit codes: 0 planned or complete, 1 a command failed, 3 unknown, 4 not now, 5 n
 
   override async run(): Promise<void> {
     const { flags } = await this.parse(PlanUpgrade)
-    const { versionOf } = await import('../../flags/version-value.ts')
-    const to = versionOf('to', flags.to)
+    const { parseVersionFlag } = await import('../../flags/version-value.ts')
+    const to = parseVersionFlag('to', flags.to)
     const loaded = await this.readConfig(flags)
     const settings = withNodes(this.settingsFrom(loaded, flags))
     const prepared = await prepareForRestart(loaded, settings)

@@ -18,13 +18,13 @@ import {
   rollThrough,
 } from '@restate-preflight/maintenance'
 import { printable } from '@restate-preflight/reporters/formats'
-import { type BanSearch, openBanHistory } from '../../history/ban-history.ts'
+import { type BanHistoryInput, openBanHistory } from '../../history/ban-history.ts'
 import type { CommandRun } from '../../running/command-run.ts'
 import { showWaiting } from '../../running/show-waiting.ts'
 import { findNodeFault } from './find-node-fault.ts'
 import { openState, removeState, saveState } from './state-file.ts'
 
-export interface RunPlanInput extends BanSearch {
+export interface RunPlanInput extends BanHistoryInput {
   readonly tool: PlanReport['tool']
   /** The new version; undefined for a restart. */
   readonly to: string | undefined

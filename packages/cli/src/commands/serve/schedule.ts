@@ -31,7 +31,7 @@ interface ScheduleInput extends Rhythm {
 }
 
 /** Checks the cluster in the settings, and records each run. Each check connects again, like a new client of the cluster. */
-export const scheduleOf = (input: ScheduleInput): Schedule => {
+export const createSchedule = (input: ScheduleInput): Schedule => {
   const { settings, intervalMs, cron, loaded, prepared, history, now, tool } = input
   const reader = historyReader()
   const readHistory: typeof reader = (from, cluster, query) => reader(from, cluster, { ...query, now: now() })

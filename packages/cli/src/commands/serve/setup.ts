@@ -15,7 +15,7 @@ import type { Judging } from '../../check/judging.ts'
 import { prepare, type Prepared, waiversOf } from '../../plugins/prepare.ts'
 import { sharePlans } from '../../plugins/shared-plans.ts'
 import { checkPage } from '../../help/check-page.ts'
-import { completerOf, scheduleOf } from './schedule.ts'
+import { completerOf, createSchedule } from './schedule.ts'
 import { addressInKubernetes } from '../../connect/gateway.ts'
 
 export interface SetupInput {
@@ -66,7 +66,7 @@ export const setupOf = async (input: SetupInput): Promise<Setup> => {
       profile === common.profile ? common : settingsOf(cluster, profile)
     const scheduled = async ({ profile, ...rhythm }: ScheduledProfile, readsTrimPoints: boolean) => {
       const own = resolveProfile(profile)
-      return scheduleOf({
+      return createSchedule({
         ...rhythm,
         settings: own,
         prepared: await preparedFor(own),

@@ -1,7 +1,7 @@
 import type { LoadedConfig, Settings } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import type { WaiverSet } from '@restate-preflight/engine'
-import { describeError } from '../../running/errors.ts'
+import { formatCommandError } from '../../running/errors.ts'
 import { prepare, type Prepared, waiversOf } from '../../plugins/prepare.ts'
 import type { StreamTraits } from '../../output/streams.ts'
 
@@ -30,7 +30,7 @@ export const prepareStatus = async (
     return { prepared, waivers: await waiversOf(loaded, settings, prepared.plugins) }
   } catch (error) {
     if (!PreflightError.is(error)) throw error
-    process.stderr.write(`No checks were run:\n${describeError(error, [], stderr)}`)
+    process.stderr.write(`No checks were run:\n${formatCommandError(error, [], stderr)}`)
     return noChecks
   }
 }

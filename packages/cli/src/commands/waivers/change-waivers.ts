@@ -4,7 +4,7 @@ import { PreflightError } from '@restate-preflight/core'
 import { codeOf, fileProblem } from '@restate-preflight/core/host'
 import { decodeStrictly } from '@restate-preflight/core/text'
 import { writeOutput } from '../../output/outputs.ts'
-import { readWaiverFile, type WaiverFile } from '../../settings/waiver-file.ts'
+import { readWaiverFile, type EditedWaiverFile } from '../../settings/waiver-file.ts'
 
 /** The new text of a waiver file, and what the user is told. */
 export interface WaiverChange {
@@ -22,7 +22,7 @@ const maxWaitMs = 60_000
  * @throws PreflightError RP1013 if the file cannot be read or decoded, RP1205 if it cannot be locked or written.
  */
 export const changeWaivers = async (
-  file: WaiverFile,
+  file: EditedWaiverFile,
   change: (text: string) => WaiverChange,
 ): Promise<readonly string[]> => {
   await using _lock = await lockFile(file)
@@ -31,7 +31,7 @@ export const changeWaivers = async (
   return lines
 }
 
-const decodeForChange = (bytes: Uint8Array, { path, label }: WaiverFile): string => {
+const decodeForChange = (bytes: Uint8Array, { path, label }: EditedWaiverFile): string => {
   try {
     return decodeStrictly(bytes)
   } catch (cause) {
@@ -44,7 +44,7 @@ const decodeForChange = (bytes: Uint8Array, { path, label }: WaiverFile): string
   }
 }
 
-const lockFile = async ({ path, label }: WaiverFile): Promise<AsyncDisposable> => {
+const lockFile = async ({ path, label }: EditedWaiverFile): Promise<AsyncDisposable> => {
   const { default: lockfile } = await import('proper-lockfile')
   try {
     mkdirSync(dirname(path), { recursive: true })

@@ -25,7 +25,7 @@ export const findingOf = ({ findings }: Report, word: string): Finding => {
 const maxNamed = 5
 
 /** The fields of a waiver for a finding: its fingerprint, and the accepted severity and magnitude. */
-export const fieldsOf = ({
+export const buildWaiverFields = ({
   fingerprint,
   severity,
   magnitude,
@@ -38,7 +38,7 @@ export const fieldsOf = ({
 })
 
 /** What a user may not expect of the waiver for a finding. `acceptedSeverity` is the value of `--severity`. */
-export const notesOn = (
+export const noteWaiverEffects = (
   { check, message, key, severity, note }: Finding,
   acceptedSeverity: string | undefined,
 ): readonly string[] => [

@@ -10,7 +10,7 @@ import { loadConfiguredPlugins } from '../../plugins/configured-plugins.ts'
 import { readReport } from '../../connect/source.ts'
 import { changeWaivers } from './change-waivers.ts'
 import { waiverExpiryOf } from './expiry.ts'
-import { fieldsOf, findingOf, notesOn } from './finding-of.ts'
+import { buildWaiverFields, findingOf, noteWaiverEffects } from './finding-of.ts'
 import { waiverFileOf } from '../../settings/waiver-file.ts'
 import { nameReportedCluster, nameSelectedCluster } from './waiver-cluster.ts'
 import { named } from './waiver-names.ts'
@@ -153,8 +153,8 @@ const subjectsOf = (
   if (report !== undefined && ofReport && all !== (finding !== undefined)) {
     const findings = finding === undefined ? allOf(report) : [findingOf(report, finding)]
     return {
-      subjects: findings.map(fieldsOf),
-      notes: [...new Set(findings.flatMap((one) => notesOn(one, severity)))],
+      subjects: findings.map(buildWaiverFields),
+      notes: [...new Set(findings.flatMap((one) => noteWaiverEffects(one, severity)))],
     }
   }
   if (from === undefined && ofReport && finding?.includes(':') === true)

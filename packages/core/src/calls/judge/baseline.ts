@@ -9,10 +9,10 @@ import {
   type CountedSlice,
   countOf,
   hasSucceeded,
-  type Period,
+  type SteadyPeriod,
   periodOf,
   quantileOfParts,
-  seriesOf,
+  orderCalls,
   type Slice,
 } from './series.ts'
 import { hasRisen, type Share, totalOf } from './shares.ts'
@@ -40,7 +40,7 @@ export const usualDuration = (groups: readonly CallGroup[]): number => {
   const successes = groups.filter(hasSucceeded)
   const count = countOf(successes)
   let needed = Math.max(quickestCalls, substantial(count))
-  const blocks = inBlocks(seriesOf(groups, 'started'), needed / 2)
+  const blocks = inBlocks(orderCalls(groups, 'started'), needed / 2)
     .map((parts) => ({ parts, seconds: quantileOfParts(parts, usualQuantile) }))
     .filter(({ seconds }) => seconds < Infinity)
     .sort((a, b) => a.seconds - b.seconds)
@@ -75,9 +75,9 @@ const inBlocks = (series: readonly Slice[], size: number): readonly Slice['parts
 
 /** The ordinary calls of these periods. A period in which most calls were bad only counts if `mayBeMost` is set. */
 export const chooseBaseline = (
-  past: readonly Period[],
+  past: readonly SteadyPeriod[],
   { mayBeMost }: { readonly mayBeMost: boolean },
-): Period => {
+): SteadyPeriod => {
   const candidates = past.filter(({ calls, failed }) => mayBeMost || 2 * failed <= calls)
   const steady = new Set(withoutBurst(past.flatMap(({ slices }) => slices)).slices)
   return periodOf(
@@ -86,19 +86,20 @@ export const chooseBaseline = (
 }
 
 /** The periods that are not clearly worse than the best one, and the long and mild ones that have come and gone. */
-export const ordinaryPeriods = (all: readonly Period[]): readonly Period[] => {
+export const ordinaryPeriods = (all: readonly SteadyPeriod[]): readonly SteadyPeriod[] => {
   // A short period proves little, so a few failures are added to each.
   const atWorst = ({ calls, failed }: Share): number =>
     (failed + thresholds.outageCalls) / (calls + thresholds.outageCalls)
   const { calls, failed } = totalOf(all)
   const sorted = all.toSorted((a, b) => atWorst(a) - atWorst(b))
   const best = sorted.find((period) => period.calls >= substantial(calls - failed)) ?? sorted[0]
-  const isFine = (period: Period): boolean => !hasRisen(best ?? period, period, thresholds.incidentChance)
+  const isFine = (period: SteadyPeriod): boolean =>
+    !hasRisen(best ?? period, period, thresholds.incidentChance)
   const lastFine = all.findLastIndex(isFine)
   return all.filter((period, index) => isFine(period) || (index < lastFine && isLongAndMild(period, all)))
 }
 
-const isLongAndMild = ({ slices, calls, failed }: Period, all: readonly Period[]): boolean =>
+const isLongAndMild = ({ slices, calls, failed }: SteadyPeriod, all: readonly SteadyPeriod[]): boolean =>
   failed < thresholds.cycleShare * calls &&
   (lengthOf(slices) >= thresholds.cycleSeconds ||
     calls >= Math.max(thresholds.quickestCalls, thresholds.substantialShare * totalOf(all).calls))
@@ -108,7 +109,7 @@ const lengthOf = (slices: readonly Slice[]): number =>
   (slices[0]?.ageSeconds ?? 0) - (slices.at(-1)?.ageSeconds ?? 0)
 
 /** These calls without the time from their first to their last bad call, if the bad calls are too close together for a steady share. */
-export const withoutBurst = (slices: readonly CountedSlice[]): Period => {
+export const withoutBurst = (slices: readonly CountedSlice[]): SteadyPeriod => {
   const all = periodOf(slices)
   const hasFailed = ({ failed }: Share): boolean => failed > 0
   const [from, to] = [slices.findIndex(hasFailed), slices.findLastIndex(hasFailed) + 1]

@@ -16,7 +16,7 @@ export interface CodeUnderTest {
 }
 
 /** The age of the code under test, which is infinite if it is not known, and whether calls belong to that code. */
-export interface Release {
+export interface TestedRelease {
   readonly releaseSeconds: number
   readonly isOwn: (group: CallGroup) => boolean
   /** Whether these calls have ended on other code than the one that was the latest when they arrived. */
@@ -27,7 +27,7 @@ export interface Release {
 export const releasesIn = (
   snapshot: Snapshot,
   tested: ReadonlyMap<string, CodeUnderTest> | undefined,
-): ((service: string) => Release) => {
+): ((service: string) => TestedRelease) => {
   const { groups, now } = valueOf(snapshot, facts.outcomes) ?? {}
   const ageOf = (time: string): number => {
     const ms = Date.parse(now ?? snapshot.endedAt) - Date.parse(time)

@@ -1,14 +1,14 @@
 import type { CallGroup } from '../../model/index.ts'
 import { changedAgo, startedAgo } from './ages.ts'
 import { withoutBurst } from './baseline.ts'
-import type { Evidence } from './evidence.ts'
+import type { CallEvidence } from './evidence.ts'
 import { hasRecovered } from './recovery.ts'
 import { countOf, countOlder, hasSucceeded, isOpen, quantileSeconds } from './series.ts'
 import { type Share, totalOf } from './shares.ts'
 import { thresholds } from './thresholds.ts'
 
 /** The calls that late calls are compared with. Undefined if the delay is over or was brief, or if it is work that moves. */
-export const beforeDelay = (evidence: Evidence): Share | undefined => {
+export const beforeDelay = (evidence: CallEvidence): Share | undefined => {
   const { limits, having, lateSeconds, waits } = evidence
   const { bad, onsetSeconds, sinceFirst, after, usual, now } = evidence.trends.late
   if (bad.length === 0 || (!bad.some(isOpen) && hasRecovered(sinceFirst, evidence))) return undefined
@@ -43,7 +43,7 @@ export const beforeDelay = (evidence: Evidence): Share | undefined => {
 }
 
 /** Whether the late calls get their answers, and are either few or came with a surge of work that builds no queue. */
-export const isMerelySlow = ({ groups, limits, trends }: Evidence): boolean => {
+export const isMerelySlow = ({ groups, limits, trends }: CallEvidence): boolean => {
   const { bad, sinceFirst, onsetSeconds } = trends.late
   const unanswered = bad.filter((group) => !hasSucceeded(group))
   if (sinceFirst.failed < thresholds.manyCalls) return countOf(unanswered) < limits.calls

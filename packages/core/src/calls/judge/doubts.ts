@@ -2,14 +2,14 @@ import type { CallGroup } from '../../model/index.ts'
 import { changedAgo, startedAgo } from './ages.ts'
 import type { CallResult } from './classify.ts'
 import { beforeDelay } from './delays.ts'
-import type { Evidence } from './evidence.ts'
+import type { CallEvidence } from './evidence.ts'
 import { recognizeErrors } from './known-errors.ts'
 import { beforeShortRecovery } from './recovery.ts'
 import type { doubtRules } from './rules.ts'
 import { countOf, countOlder, isOpen } from './series.ts'
 import { hasRisen, type Share } from './shares.ts'
 import { thresholds } from './thresholds.ts'
-import type { Trend } from './trend.ts'
+import type { CallTrend } from './trend.ts'
 import { hasFewMoreErrors } from './troubles.ts'
 
 /** Why a handler without a clear trouble is not known to work. */
@@ -32,13 +32,13 @@ export interface CallDoubt {
 const { largeRise, nearlyHalf, minBaselineCalls } = thresholds
 
 /** The first doubt that applies. */
-export const findDoubt = (evidence: Evidence): CallDoubt | undefined => {
+export const findDoubt = (evidence: CallEvidence): CallDoubt | undefined => {
   const { limits, trends, having, releaseSeconds, isNewRelease, waitShares } = evidence
   const { failed, retried, late } = trends
   const since = (...results: readonly CallResult[]) =>
     having(...results).filter((group) => changedAgo(group).newest <= releaseSeconds)
   const isLasting = (group: CallGroup): boolean => changedAgo(group).oldest >= limits.seconds
-  const exceeds = ({ sinceFirst: own }: Trend, share: number): boolean =>
+  const exceeds = ({ sinceFirst: own }: CallTrend, share: number): boolean =>
     own.failed >= limits.calls && own.failed > Math.max(share, limits.failingShare ?? 0) * own.calls
   const lasting = since('retried').filter(isLasting)
   const errors = Map.groupBy(
@@ -93,7 +93,7 @@ export const findDoubt = (evidence: Evidence): CallDoubt | undefined => {
 }
 
 /** Calls that stand in line behind the unanswered ones count too. Without a configured duration, nothing says that this is normal. */
-const hasNeverAnswered = (unanswered: readonly CallGroup[], evidence: Evidence): boolean => {
+const hasNeverAnswered = (unanswered: readonly CallGroup[], evidence: CallEvidence): boolean => {
   const { groups, limits, isDurationSet, inactivitySeconds = 0 } = evidence
   const countSilent = (own: readonly CallGroup[]): number =>
     countOlder(own, 'started', Math.max(thresholds.silentSeconds, limits.seconds, inactivitySeconds))
@@ -107,7 +107,7 @@ const hasNeverAnswered = (unanswered: readonly CallGroup[], evidence: Evidence):
 
 const isRunning = ({ state }: CallGroup): boolean => state === 'running' || state === 'in-step'
 
-const isNewDelay = (evidence: Evidence): boolean => {
+const isNewDelay = (evidence: CallEvidence): boolean => {
   const { sinceFirst, onsetSeconds } = evidence.trends.late
   const earlier = beforeDelay(evidence)
   return (
@@ -120,7 +120,7 @@ const isNewDelay = (evidence: Evidence): boolean => {
 }
 
 /** The bad calls of each kind whose share may have risen. A bad start counts against a new release until it has clearly ended. */
-const risingCalls = (evidence: Evidence): readonly CallGroup[] => {
+const risingCalls = (evidence: CallEvidence): readonly CallGroup[] => {
   const { trends, isNewRelease, limits } = evidence
   const mayRise = (usual: Share, now: Share): boolean =>
     limits.failingShare === undefined
@@ -138,7 +138,7 @@ const risingCalls = (evidence: Evidence): readonly CallGroup[] => {
 }
 
 /** With few calls, a short incident cannot be told from the baseline, and keeps even a large rise from being clear. */
-const hasDoubled = (before: Share, { calls, failed }: Share, { limits }: Evidence): boolean => {
+const hasDoubled = (before: Share, { calls, failed }: Share, { limits }: CallEvidence): boolean => {
   const usual = before.failed / before.calls
   return failed >= limits.calls && failed / calls >= Math.max(2 * usual, usual + largeRise)
 }

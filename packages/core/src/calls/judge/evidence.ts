@@ -3,9 +3,9 @@ import { startedAgo } from './ages.ts'
 import { type CallResult, takesTooLong } from './classify.ts'
 import type { Expectations } from './expectations.ts'
 import type { CallLimits } from './limits.ts'
-import { countOf, hasSucceeded, isOpen, quantileSeconds, seriesOf, type Slice } from './series.ts'
+import { countOf, hasSucceeded, isOpen, quantileSeconds, orderCalls, type Slice } from './series.ts'
 import { thresholds } from './thresholds.ts'
-import { type Trend, trendOf } from './trend.ts'
+import { type CallTrend, splitAtRelease } from './trend.ts'
 import type { WaitShares } from './waits.ts'
 
 /** The calls of one handler, with what the judge has to know about its service. */
@@ -38,20 +38,20 @@ export interface ClassifiedCalls extends HandlerCalls, Expectations {
 }
 
 /** What the rules look at: a trend for each kind of bad calls, and one for all calls that fail or hang. */
-export interface Evidence extends ClassifiedCalls {
-  readonly trends: Readonly<Record<Exclude<CallResult, 'ok' | 'open'>, Trend>>
-  readonly overall: Trend
+export interface CallEvidence extends ClassifiedCalls {
+  readonly trends: Readonly<Record<Exclude<CallResult, 'ok' | 'open'>, CallTrend>>
+  readonly overall: CallTrend
 }
 
 /** Puts the calls in the order of time, and divides them into the baseline and the present. An unknown result is in neither. */
-export const gatherEvidence = (calls: ClassifiedCalls): Evidence => {
+export const gatherEvidence = (calls: ClassifiedCalls): CallEvidence => {
   const { groups, results, releaseSeconds, expectedOf, usualWaits } = calls
   const settled = groups.filter((group) => results.get(group) !== 'open')
   const trendsIn = (series: readonly Slice[]) => {
     const isBad = (group: CallGroup): boolean => results.get(group) !== 'ok' && !hasSucceeded(group)
-    const overall = trendOf(series, { isBad, releaseSeconds, mayBeMost: true })
-    const trendFor = (result: CallResult): Trend =>
-      trendOf(series, {
+    const overall = splitAtRelease(series, { isBad, releaseSeconds, mayBeMost: true })
+    const trendFor = (result: CallResult): CallTrend =>
+      splitAtRelease(series, {
         isBad: (group) => results.get(group) === result,
         releaseSeconds,
         mayBeMost: result !== 'failed',
@@ -64,19 +64,19 @@ export const gatherEvidence = (calls: ClassifiedCalls): Evidence => {
     usualWaits.has(group) ||
     (isOpen(group) && results.get(group) === 'ok' && group.erredSeconds === undefined)
   const { overall, trendFor } = trendsIn(
-    seriesOf(settled, (group) => (isAtWait(group) ? group.started : group.changed)),
+    orderCalls(settled, (group) => (isAtWait(group) ? group.started : group.changed)),
   )
   // Errors that take longer than successes would be missing when traffic begins, and alone when it ends. So they count from their start.
   const slowSeconds =
     quantileSeconds(groups.filter(hasSucceeded), thresholds.usualQuantile) + thresholds.freshSeconds
-  const errorTrend = (result: CallResult): Trend => {
+  const errorTrend = (result: CallResult): CallTrend => {
     const trend = trendFor(result)
     const slow = trend.bad.filter(
       (group) => group.seconds >= slowSeconds && startedAgo(group).oldest <= releaseSeconds,
     )
     if (2 * countOf(slow) <= countOf(trend.bad)) return trend
     const delay = quantileSeconds(slow, 0.5)
-    return trendsIn(seriesOf(settled, 'started').filter(({ ageSeconds }) => ageSeconds >= delay)).trendFor(
+    return trendsIn(orderCalls(settled, 'started').filter(({ ageSeconds }) => ageSeconds >= delay)).trendFor(
       result,
     )
   }
@@ -85,7 +85,7 @@ export const gatherEvidence = (calls: ClassifiedCalls): Evidence => {
     results.get(group) !== 'ok' && takesTooLong(group, expectedOf(group))
   const timed = settled.filter((group) => group.state !== 'failed' || isLate(group))
   const horizon = undecidedSeconds(groups.filter(isOpen), calls)
-  const byStart = seriesOf(timed, 'started').filter(({ ageSeconds }) => ageSeconds > horizon)
+  const byStart = orderCalls(timed, 'started').filter(({ ageSeconds }) => ageSeconds > horizon)
   const deferred = trendFor('deferred')
   const trends = {
     retried: trendFor('retried'),
@@ -94,7 +94,7 @@ export const gatherEvidence = (calls: ClassifiedCalls): Evidence => {
     // A limiter refuses more during a peak, so it is compared with the time just before the release.
     deferred: { ...deferred, usual: deferred.before },
     stuck: trendFor('stuck'),
-    late: trendOf(byStart, { isBad: isLate, releaseSeconds, mayBeMost: true }),
+    late: splitAtRelease(byStart, { isBad: isLate, releaseSeconds, mayBeMost: true }),
   }
   return { ...calls, trends, overall }
 }

@@ -10,7 +10,7 @@ import {
   isOpen,
   periodsOf,
   quantileSeconds,
-  seriesOf,
+  orderCalls,
 } from './series.ts'
 import { hasRisen, type Share, totalOf } from './shares.ts'
 import { thresholds } from './thresholds.ts'
@@ -37,7 +37,7 @@ export interface Expectations {
 }
 
 /** What is known about a handler apart from its calls. */
-export interface Circumstances {
+export interface HandlerContext {
   readonly kind?: Handler['kind'] | undefined
   /** Only set while a release is verified. */
   readonly watchSeconds?: number | undefined
@@ -53,7 +53,7 @@ export const learnExpectations = (
   all: readonly CallGroup[],
   limits: CallLimits,
   releaseSeconds: number,
-  { kind = 'shared', watchSeconds }: Circumstances = {},
+  { kind = 'shared', watchSeconds }: HandlerContext = {},
 ): Expectations => {
   const isEarlier = (group: CallGroup): boolean => startedAgo(group).oldest > releaseSeconds
   const before = all.filter(isEarlier)
@@ -161,7 +161,7 @@ const learnPolling = (successes: readonly CallGroup[]): number => {
   if (retried.length === 0) return 0
   // Calls that poll end late, so the newest successes are only the quick ones.
   const newest = Math.min(thresholds.timeoutFactor * longest(retried), startedAgo(...retried).newest)
-  const series = seriesOf(successes, 'started').filter(({ ageSeconds }) => ageSeconds >= newest)
+  const series = orderCalls(successes, 'started').filter(({ ageSeconds }) => ageSeconds >= newest)
   const periods = periodsOf(counting(series, wasRetried), 'past')
   // A few calls can find at once what others poll for.
   const long = periods.filter(({ calls }) => calls >= thresholds.minBaselineCalls)

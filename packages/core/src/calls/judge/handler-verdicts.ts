@@ -3,7 +3,7 @@ import type { Ages, CallGroup, Service } from '../../model/index.ts'
 import { type Snapshot, valueOf } from '../../snapshot/snapshot.ts'
 import { declaredSilenceSeconds } from './declared-silence.ts'
 import { changedAgo, startedAgo } from './ages.ts'
-import { type CodeUnderTest, type Release, releasesIn } from './code-under-test.ts'
+import { type CodeUnderTest, type TestedRelease, releasesIn } from './code-under-test.ts'
 import { groupsOfSums } from './earlier-groups.ts'
 import type { HandlerCalls } from './evidence.ts'
 import { findHangs, nameHangs } from './hangs.ts'
@@ -167,19 +167,19 @@ export const retainsCalls = (
 }
 
 /** Whether calls have stayed at their address and still fail, although they must have met the new code there. */
-const failsInPlace = (group: CallGroup, { isOwn, releaseSeconds }: Release): boolean =>
+const failsInPlace = (group: CallGroup, { isOwn, releaseSeconds }: TestedRelease): boolean =>
   group.state === 'retrying' &&
   group.resumed === undefined &&
   isOwn(group) &&
   releaseSeconds > thresholds.nextAttemptSeconds
 
-const isInherited = (group: CallGroup, release: Release): boolean =>
+const isInherited = (group: CallGroup, release: TestedRelease): boolean =>
   group.error !== undefined &&
   (group.erredSeconds ?? 0) > release.releaseSeconds &&
   !failsInPlace(group, release)
 
 /** Dates calls before or after the release, by the code that they say something about. */
-const attribute = (group: CallGroup, release: Release): CallGroup | undefined => {
+const attribute = (group: CallGroup, release: TestedRelease): CallGroup | undefined => {
   const { releaseSeconds, isOwn } = release
   const [started, changed] = [startedAgo(group), changedAgo(group)]
   if (failsInPlace(group, release))

@@ -1,11 +1,13 @@
 import type { CallGroup } from '../../model/index.ts'
 import { changedAgo } from './ages.ts'
-import type { Evidence } from './evidence.ts'
+import type { CallEvidence } from './evidence.ts'
 import { groupsIn } from './series.ts'
 import { thresholds } from './thresholds.ts'
 
 /** Whether the error of some calls is in the baseline, was only seen in an incident, or was not seen before. */
-export const recognizeErrors = (evidence: Evidence): ((group: CallGroup) => 'usual' | 'returned' | 'new') => {
+export const recognizeErrors = (
+  evidence: CallEvidence,
+): ((group: CallGroup) => 'usual' | 'returned' | 'new') => {
   const { groups, trends, releaseSeconds, isNewRelease } = evidence
   const { usual, now } = trends.failed
   const presentSeconds = isNewRelease ? releaseSeconds : (now.slices[0]?.ageSeconds ?? 0)

@@ -5,7 +5,7 @@
 
 import type { CallGroup } from '../../model/index.ts'
 import { changedAgo, startedAgo } from './ages.ts'
-import type { Release } from './code-under-test.ts'
+import type { TestedRelease } from './code-under-test.ts'
 import type { HandlerCalls } from './evidence.ts'
 import { type CallVerdict, judgeCalls } from './judge.ts'
 import { countOf, countOlder, hasSucceeded, isOpen } from './series.ts'
@@ -103,7 +103,7 @@ export const withoutOldErrors = (calls: HandlerCalls, aloneSeconds = Infinity): 
 /** The calls of a handler without the few that another deployment has healed, which would look like polling. Many are found as an incident. */
 export const withoutHealed = (
   groups: readonly CallGroup[],
-  { releaseSeconds, hasChangedCode }: Release,
+  { releaseSeconds, hasChangedCode }: TestedRelease,
 ): readonly CallGroup[] => {
   const successes = groups.filter((group) => hasSucceeded(group) && changedAgo(group).newest > releaseSeconds)
   const healed = successes.filter((group) => group.erredSeconds !== undefined && hasChangedCode(group))

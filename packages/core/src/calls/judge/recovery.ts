@@ -1,16 +1,16 @@
 import type { CallGroup } from '../../model/index.ts'
-import type { Evidence } from './evidence.ts'
-import { countOf, groupsIn, hasSucceeded, type Period } from './series.ts'
+import type { CallEvidence } from './evidence.ts'
+import { countOf, groupsIn, hasSucceeded, type SteadyPeriod } from './series.ts'
 import { totalOf } from './shares.ts'
 import { thresholds } from './thresholds.ts'
-import type { Trend } from './trend.ts'
+import type { CallTrend } from './trend.ts'
 
 /**
  * The one rule for recovery: too many calls have succeeded since the last bad call for the incident to go on. That is one success after
  * all calls have failed, and 20 after three in ten have. A workflow has succeeded for now when it reaches its usual wait.
  * Successes say nothing about a key that a failing call still locks.
  */
-export const hasRecovered = ({ slices }: Period, { results }: Evidence): boolean => {
+export const hasRecovered = ({ slices }: SteadyPeriod, { results }: CallEvidence): boolean => {
   if (groupsIn(slices.filter(({ failed }) => failed > 0)).some(isLockedOut(results))) return false
   const end = slices.findLastIndex(({ failed }) => failed > 0) + 1
   const { calls, failed } = totalOf(slices.slice(0, end))
@@ -22,12 +22,12 @@ export const hasRecovered = ({ slices }: Period, { results }: Evidence): boolean
 
 /** Whether calls are stuck behind a failing call. */
 export const isLockedOut =
-  (results: Evidence['results']) =>
+  (results: CallEvidence['results']) =>
   (group: CallGroup): boolean =>
     group.state === 'behind-failure' && results.get(group) === 'stuck'
 
 /** The share of each kind of bad calls in its last period, unless the handler has recovered from them. */
-export const ongoingShares = (evidence: Evidence): Readonly<Record<string, number>> =>
+export const ongoingShares = (evidence: CallEvidence): Readonly<Record<string, number>> =>
   Object.fromEntries(
     Object.entries(evidence.trends)
       .filter(([, { now, sinceFirst }]) => now.failed > 0 && !hasRecovered(sinceFirst, evidence))
@@ -35,7 +35,7 @@ export const ongoingShares = (evidence: Evidence): Readonly<Record<string, numbe
   )
 
 /** The bad calls of a lasting incident that only a few good calls have followed. */
-export const beforeShortRecovery = (trend: Trend, evidence: Evidence): readonly CallGroup[] => {
+export const beforeShortRecovery = (trend: CallTrend, evidence: CallEvidence): readonly CallGroup[] => {
   const { limits } = evidence
   const { now, sinceFirst, previous, badAfter } = trend
   const hasImproved = previous.failed * now.calls > now.failed * previous.calls

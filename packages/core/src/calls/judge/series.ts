@@ -18,7 +18,7 @@ interface Part {
 export interface CountedSlice extends Slice, Share {}
 
 /** The calls in the order of time, oldest first. Those between the first and the last call of a group are spread evenly. */
-export const seriesOf = (
+export const orderCalls = (
   groups: readonly CallGroup[],
   by: 'started' | 'changed' | ((group: CallGroup) => Ages),
 ): readonly Slice[] => {
@@ -90,12 +90,12 @@ export const groupsIn = (slices: readonly Slice[]): readonly CallGroup[] => [
 ]
 
 /** A time in which the share of bad calls was steady. */
-export interface Period extends Share {
+export interface SteadyPeriod extends Share {
   readonly slices: readonly CountedSlice[]
 }
 
 /** These slices as one period. */
-export const periodOf = (slices: readonly CountedSlice[]): Period => ({ slices, ...totalOf(slices) })
+export const periodOf = (slices: readonly CountedSlice[]): SteadyPeriod => ({ slices, ...totalOf(slices) })
 
 /** The shares that a period can have, with the cost of a bad and of a good call. */
 const levels = [0.0005, 0.01, 0.03, 0.06, 0.12, 0.2, 0.3, 0.4, 0.5, 0.65, 0.8, 0.9, 0.97, 0.9995].map(
@@ -103,7 +103,10 @@ const levels = [0.0005, 0.01, 0.03, 0.06, 0.12, 0.2, 0.3, 0.4, 0.5, 0.65, 0.8, 0
 )
 
 /** Divides a series into the periods that explain it best, with the Viterbi algorithm. */
-export const periodsOf = (series: readonly CountedSlice[], time: 'past' | 'present'): readonly Period[] => {
+export const periodsOf = (
+  series: readonly CountedSlice[],
+  time: 'past' | 'present',
+): readonly SteadyPeriod[] => {
   if (series.length === 0) return []
   if (series.every(({ failed }) => failed === 0)) return [periodOf(series)]
   const costOfChange = Math.log(thresholds[`${time}Odds`])

@@ -6,7 +6,7 @@ import {
   counting,
   groupsIn,
   isOpen,
-  type Period,
+  type SteadyPeriod,
   periodOf,
   periodsOf,
   type Slice,
@@ -15,12 +15,12 @@ import { hasRisen, type Share, totalOf } from './shares.ts'
 import { thresholds } from './thresholds.ts'
 
 /** How the share of one kind of bad calls has developed. */
-export interface Trend {
+export interface CallTrend {
   /** The last period. It begins no earlier than the release. */
-  readonly now: Period
+  readonly now: SteadyPeriod
   /** The part of it from its first bad call on, and the bad calls since its last good call. */
-  readonly sinceFirst: Period
-  readonly streak: Period
+  readonly sinceFirst: SteadyPeriod
+  readonly streak: SteadyPeriod
   /** The age of its first bad call. */
   readonly onsetSeconds: number
   /** The groups of its bad calls, oldest first. */
@@ -28,12 +28,12 @@ export interface Trend {
   /** The groups of all bad calls since the release. */
   readonly badAfter: readonly CallGroup[]
   /** The period that the last one has replaced, if the release has one. */
-  readonly previous: Period
+  readonly previous: SteadyPeriod
   /** The baseline: the ordinary calls of the earlier periods. */
-  readonly usual: Period
+  readonly usual: SteadyPeriod
   /** The last period before the release, and all calls since the release. */
-  readonly before: Period
-  readonly after: Period
+  readonly before: SteadyPeriod
+  readonly after: SteadyPeriod
   /** All calls, with those that the baseline leaves out. */
   readonly all: Share
   /** Whether the release has had no period that was much better than the last one. */
@@ -48,14 +48,14 @@ interface TrendOptions {
   /** Whether a period can be usual although most of its calls were bad. */
   readonly mayBeMost: boolean
   /** The trend of all kinds of bad calls. Its incidents are never usual: a call that hangs, for example, does not get as far as its usual error. */
-  readonly overall?: Trend
+  readonly overall?: CallTrend
 }
 
 /** The trend of a series that is split at the release. */
-export const trendOf = (
+export const splitAtRelease = (
   series: readonly Slice[],
   { isBad, releaseSeconds, mayBeMost, overall }: TrendOptions,
-): Trend => {
+): CallTrend => {
   const counted = counting(series, isBad)
   const before = periodsOf(
     counted.filter(({ ageSeconds }) => ageSeconds > releaseSeconds),
@@ -72,7 +72,7 @@ export const trendOf = (
   const badIn = (slices: readonly CountedSlice[]) =>
     groupsIn(slices.filter(({ failed }) => failed > 0)).filter(isBad)
   // Calls that arrive a moment before a release can run on its code.
-  const wasInFlight = ({ slices }: Period): boolean =>
+  const wasInFlight = ({ slices }: SteadyPeriod): boolean =>
     slices.every(({ ageSeconds }) => ageSeconds <= releaseSeconds + thresholds.freshSeconds) &&
     badIn(slices).some((group) => isOpen(group) || changedAgo(group).newest <= releaseSeconds)
   const last = before.findLast((period) => !wasInFlight(period)) ?? before.at(-1) ?? periodOf([])
@@ -103,7 +103,7 @@ export const trendOf = (
 }
 
 /** An incident is past once the handler has recovered, so that it does not merge with a later one. */
-const periodsUntilNow = (series: readonly CountedSlice[]): readonly Period[] => {
+const periodsUntilNow = (series: readonly CountedSlice[]): readonly SteadyPeriod[] => {
   const all = periodsOf(series, 'past')
   const recovery = all
     .slice(0, -1)

@@ -2,7 +2,7 @@ import type { CallGroup } from '../../model/index.ts'
 import { changedAgo, startedAgo } from './ages.ts'
 import { chooseBaseline } from './baseline.ts'
 import { beforeDelay, isInMovingQueue, isMerelySlow, mostlyHang } from './delays.ts'
-import type { Evidence } from './evidence.ts'
+import type { CallEvidence } from './evidence.ts'
 import { recognizeErrors } from './known-errors.ts'
 import { hasRecovered, isLockedOut } from './recovery.ts'
 import type { outageRules } from './rules.ts'
@@ -13,14 +13,14 @@ import {
   groupsIn,
   hasSucceeded,
   isOpen,
-  type Period,
+  type SteadyPeriod,
   periodOf,
   periodsOf,
-  seriesOf,
+  orderCalls,
 } from './series.ts'
 import { fixedShare, hasRisen, type Share, totalOf } from './shares.ts'
 import { thresholds } from './thresholds.ts'
-import type { Trend } from './trend.ts'
+import type { CallTrend } from './trend.ts'
 
 /** Clearly more calls than usual have a bad result. */
 export interface Trouble extends Share {
@@ -35,7 +35,7 @@ export interface Trouble extends Share {
 }
 
 /** The trouble that describes the calls best: the first that has lasted, or else the first. */
-export const findTrouble = (evidence: Evidence): Trouble | undefined => {
+export const findTrouble = (evidence: CallEvidence): Trouble | undefined => {
   const found = [
     blocked('retried', evidence),
     areErrorsFew(evidence) ? undefined : endedBadly('failed', evidence),
@@ -50,13 +50,13 @@ export const findTrouble = (evidence: Evidence): Trouble | undefined => {
 }
 
 /** Whether errors have clearly risen, and only their small number keeps them from being an outage. */
-export const hasFewMoreErrors = (evidence: Evidence): boolean => {
+export const hasFewMoreErrors = (evidence: CallEvidence): boolean => {
   const match = areErrorsFew(evidence) ? endedBadly('failed', evidence) : undefined
   return match !== undefined && !hasRecovered(match.period, evidence)
 }
 
 /** One user who repeats a bad input causes a few errors of a known kind, among the successes of others. */
-const areErrorsFew = (evidence: Evidence): boolean => {
+const areErrorsFew = (evidence: CallEvidence): boolean => {
   const trend = evidence.trends.failed
   const { now, all, bad } = trend
   return (
@@ -70,14 +70,14 @@ const areErrorsFew = (evidence: Evidence): boolean => {
 
 /** A rule that applies, with the calls from the first bad one on. */
 interface Match extends Pick<Trouble, 'rule' | 'result'> {
-  readonly trend: Trend
-  readonly period: Period
+  readonly trend: CallTrend
+  readonly period: SteadyPeriod
 }
 
 /** Calls that keep failing or cannot start need no baseline. */
 const blocked = (
   result: 'retried' | 'stuck',
-  { limits, isServiceDown, trends }: Evidence,
+  { limits, isServiceDown, trends }: CallEvidence,
 ): Match | undefined => {
   const trend = trends[result]
   const { now, sinceFirst, streak } = trend
@@ -90,7 +90,7 @@ const blocked = (
 }
 
 /** A job that calls keys in order has streaks of successes, so the share is taken from the first call on that is still locked out. */
-const lockedOut = ({ limits, trends: { stuck }, results }: Evidence): Match | undefined => {
+const lockedOut = ({ limits, trends: { stuck }, results }: CallEvidence): Match | undefined => {
   const bad = stuck.badAfter.filter(isLockedOut(results))
   if (countOlder(bad, 'changed', limits.seconds) < limits.calls) return undefined
   const { oldest } = changedAgo(...bad)
@@ -99,7 +99,7 @@ const lockedOut = ({ limits, trends: { stuck }, results }: Evidence): Match | un
   return isMany ? { rule: 'many-stuck', result: 'stuck', trend: { ...stuck, bad }, period } : undefined
 }
 
-const endedBadly = (result: 'failed' | 'refused', evidence: Evidence): Match | undefined => {
+const endedBadly = (result: 'failed' | 'refused', evidence: CallEvidence): Match | undefined => {
   const { limits, having, results } = evidence
   const trend = evidence.trends[result]
   const match = (rule: Match['rule'], applies: boolean): Match | undefined =>
@@ -124,7 +124,7 @@ const endedBadly = (result: 'failed' | 'refused', evidence: Evidence): Match | u
   )
 }
 
-const late = (evidence: Evidence): Match | undefined => {
+const late = (evidence: CallEvidence): Match | undefined => {
   const { isDurationSet } = evidence
   const trend = evidence.trends.late
   const { sinceFirst: period } = trend
@@ -137,7 +137,7 @@ const late = (evidence: Evidence): Match | undefined => {
 }
 
 /** The unbroken streak of bad calls after the last success, of whatever kinds. Later calls can extend it, but only a success ends it. */
-const withoutSuccess = (evidence: Evidence): Match | undefined => {
+const withoutSuccess = (evidence: CallEvidence): Match | undefined => {
   const { groups, having, results, releaseSeconds, overall, limits } = evidence
   const answered = groups.filter(
     (group) => hasSucceeded(group) || (!isOpen(group) && results.get(group) === 'ok'),
@@ -147,7 +147,7 @@ const withoutSuccess = (evidence: Evidence): Match | undefined => {
   const since = Math.min(changedAgo(...answered).newest, releaseSeconds)
   if (answered.length === 0 || startedAgo(...bad).newest >= since) return undefined
   const series = counting(
-    seriesOf(having('ok', 'open', 'failed', 'retried', 'stuck', 'late'), 'started'),
+    orderCalls(having('ok', 'open', 'failed', 'retried', 'stuck', 'late'), 'started'),
     (group) => bad.has(group),
   )
   const later = series.filter(({ ageSeconds }) => ageSeconds < since)
@@ -164,7 +164,7 @@ const withoutSuccess = (evidence: Evidence): Match | undefined => {
     : undefined
 }
 
-const isClearRise = (usual: Share, now: Share, trend: Trend, evidence: Evidence): boolean => {
+const isClearRise = (usual: Share, now: Share, trend: CallTrend, evidence: CallEvidence): boolean => {
   const { limits } = evidence
   const { totalChance, clearChance, firstChance, searchedChance, releaseRise, largeRise } = thresholds
   if (now.failed < limits.calls) return false
@@ -184,17 +184,17 @@ const isClearRise = (usual: Share, now: Share, trend: Trend, evidence: Evidence)
   return hasRisen(usual, now, chance, isOfRelease ? releaseRise : largeRise)
 }
 
-const roseWithRelease = ({ before, now, isSinceRelease, hasStayedWorse }: Trend): boolean =>
+const roseWithRelease = ({ before, now, isSinceRelease, hasStayedWorse }: CallTrend): boolean =>
   (isSinceRelease || hasStayedWorse) &&
   before.calls > 0 &&
   (before.failed === 0 || hasRisen(before, now, thresholds.blameChance))
 
 /** A release may be slower on purpose, so its durations become usual. Its errors and hangs do not. */
-const isBlamed = (trend: Trend, { isNewRelease, trends }: Evidence): boolean =>
+const isBlamed = (trend: CallTrend, { isNewRelease, trends }: CallEvidence): boolean =>
   (isNewRelease || trend !== trends.late || mostlyHang(trend.bad)) && roseWithRelease(trend)
 
 /** The age of the first bad call. If the release has changed nothing, that call came before it. */
-const beginningOf = (trend: Trend): number => {
+const beginningOf = (trend: CallTrend): number => {
   const isOlder = trend.isSinceRelease && !roseWithRelease(trend)
   return (
     (isOlder ? trend.before.slices.find(({ failed }) => failed > 0)?.ageSeconds : undefined) ??
@@ -202,7 +202,7 @@ const beginningOf = (trend: Trend): number => {
   )
 }
 
-const describe = ({ rule, result, trend, period }: Match, evidence: Evidence): Trouble => {
+const describe = ({ rule, result, trend, period }: Match, evidence: CallEvidence): Trouble => {
   const { limits, overall, releaseSeconds } = evidence
   const { calls, failed, slices } = period
   const ownSeconds = slices[0]?.ageSeconds ?? 0

@@ -7,7 +7,7 @@
 import type { CallGroup } from '../../model/index.ts'
 import { changedAgo, startedAgo } from './ages.ts'
 import { ordinaryPeriods, usualDuration } from './baseline.ts'
-import { type Circumstances, type Expectations, expectWaits } from './expectations.ts'
+import { type HandlerContext, type Expectations, expectWaits } from './expectations.ts'
 import { hasNewName, type OpenWaits } from './open-waits.ts'
 import {
   type CountedSlice,
@@ -15,10 +15,10 @@ import {
   groupsIn,
   hasSucceeded,
   isOpen,
-  type Period,
+  type SteadyPeriod,
   periodOf,
   periodsOf,
-  seriesOf,
+  orderCalls,
   type Slice,
 } from './series.ts'
 import { hasRisen, type Share, totalOf } from './shares.ts'
@@ -45,7 +45,7 @@ export interface WaitShares {
 
 const rises = ['none', 'possible', 'clear'] as const
 
-interface Calls extends Circumstances {
+interface Calls extends HandlerContext {
   readonly groups: readonly CallGroup[]
   readonly releaseSeconds: number
 }
@@ -109,8 +109,8 @@ const selectUsual = (
   { usual, now }: Division,
   shorter: ReadonlySet<CallGroup>,
   { kind }: Subject,
-): Period | undefined => {
-  const reaches = (period: Period, share: number): boolean => {
+): SteadyPeriod | undefined => {
+  const reaches = (period: SteadyPeriod, share: number): boolean => {
     const calls = shorter.size === 0 ? period.calls : countIn(period, (group) => shorter.has(group)).failed
     return period.failed >= Math.max(1, share * calls)
   }
@@ -159,7 +159,7 @@ const isUnanswered = (group: CallGroup, { open, lateSeconds }: Subject): boolean
 const isAtWork = ({ state, error }: CallGroup): boolean =>
   (state === 'running' || state === 'in-step') && error === undefined
 
-const countIn = ({ slices }: Period, isMeant: (group: CallGroup) => boolean): Share =>
+const countIn = ({ slices }: SteadyPeriod, isMeant: (group: CallGroup) => boolean): Share =>
   totalOf(counting(slices, isMeant))
 
 /** Shares drift in the course of a day, so a share must double or rise by ten points. */
@@ -177,8 +177,8 @@ const mayHaveRisen = (before: Share, after: Share): boolean =>
 
 interface Division extends Pick<WaitShares, 'isOfRelease'> {
   /** The ordinary calls of the past, and the present calls of the release. */
-  readonly usual: Period
-  readonly now: Period
+  readonly usual: SteadyPeriod
+  readonly now: SteadyPeriod
 }
 
 /** Divides the calls into periods by their share of waits. */
@@ -206,13 +206,13 @@ const selectComparable = (seconds: number, { groups, releaseSeconds }: Subject):
   // The release may have lost the signals of the calls that had only begun to wait.
   const wasInFlight = ({ started: [oldest] }: CallGroup): boolean =>
     oldest > releaseSeconds && oldest < releaseSeconds + seconds / thresholds.lateFactor
-  return seriesOf([...ended, ...open.filter((group) => !wasInFlight(group))], 'started').filter(
+  return orderCalls([...ended, ...open.filter((group) => !wasInFlight(group))], 'started').filter(
     ({ ageSeconds }) => ageSeconds > Math.max(seconds, youngSeconds) && ageSeconds <= retainedSeconds,
   )
 }
 
 /** Waits that have clearly come and gone were an incident, however small their share was. */
-const withoutEndedWaits = (past: readonly CountedSlice[], now: Period): readonly CountedSlice[] => {
+const withoutEndedWaits = (past: readonly CountedSlice[], now: SteadyPeriod): readonly CountedSlice[] => {
   const hasWaits = ({ failed }: Share): boolean => failed > 0
   if (hasWaits(now) || now.calls < thresholds.recoveryCalls || !past.some(hasWaits)) return past
   const [from, to] = [past.findIndex(hasWaits), past.findLastIndex(hasWaits) + 1]

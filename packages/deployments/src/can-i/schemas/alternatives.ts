@@ -25,10 +25,10 @@ export const alternativesOf = (
 ): readonly Alternative[] => {
   if (schema === false) return []
   const { $ref: ref, allOf, anyOf, oneOf, type, const: only, enum: values, items, ...own } = objectOf(schema)
-  const each = (parts: Json | undefined) => partsOf(parts).map((part) => alternativesOf(part, root, refs))
+  const each = (parts: Json | undefined) => toList(parts).map((part) => alternativesOf(part, root, refs))
   const choices: readonly (readonly Alternative[] | false)[] = [
-    type !== undefined && partsOf(type).map((name) => ({ type: name })),
-    values !== undefined && byType(partsOf(values)),
+    type !== undefined && toList(type).map((name) => ({ type: name })),
+    values !== undefined && byType(toList(values)),
     only !== undefined && byType([only]),
     typeof ref === 'string' && referredTo(ref, root, refs),
     ...each(allOf),
@@ -74,12 +74,12 @@ const exactlyOne = (branches: readonly (readonly Alternative[])[]): readonly Alt
 const hasOtherTag = (one: Schema, other: Schema): boolean =>
   one['type'] === 'object' &&
   listOf(one['required']).some((name) => {
-    const [own, others] = [fieldsOf(one).get(name), fieldsOf(other).get(name)]
+    const [own, others] = [readProperties(one).get(name), readProperties(other).get(name)]
     if (others === undefined)
       return other['additionalProperties'] === false && !('patternProperties' in other)
     const [a = [], b = []] = [own, others]
       .map(objectOf)
-      .map((tag) => (tag['const'] === undefined ? partsOf(tag['enum']) : [tag['const']]))
+      .map((tag) => (tag['const'] === undefined ? toList(tag['enum']) : [tag['const']]))
     return a.length > 0 && b.length > 0 && !a.some((value) => hasValue(b, value))
   })
 
@@ -98,12 +98,12 @@ const dependentKeywords = ['additionalProperties', ...opaqueKeywords]
 /** What both allow; empty if that is nothing. */
 const merged = (a: Alternative, b: Alternative): readonly Alternative[] => {
   const type = hasTypeOf(a, b) ? b['type'] : a['type']
-  const [values, more] = [a['enum'], b['enum']].filter((one) => one !== undefined).map(partsOf)
+  const [values, more] = [a['enum'], b['enum']].filter((one) => one !== undefined).map(toList)
   const common = values?.filter(
     (value) => hasValue(more ?? [value], value) && hasTypeOf({ type }, { type: typeOf(value) }),
   )
   if (!hasTypeOf(b, { type }) || common?.length === 0) return []
-  const properties = [...fieldsOf(a), ...fieldsOf(b)]
+  const properties = [...readProperties(a), ...readProperties(b)]
   const isInexact =
     dependsOn(a, b) ||
     dependsOn(b, a) ||
@@ -162,14 +162,14 @@ const typeOf = (value: Json): string => {
 export const hasValue = (values: readonly Json[], value: Json): boolean =>
   values.includes(value) || (typeof value === 'object' && values.some((one) => isDeepStrictEqual(one, value)))
 
-export const fieldsOf = ({ properties }: Schema): ReadonlyMap<string, Json> =>
+export const readProperties = ({ properties }: Schema): ReadonlyMap<string, Json> =>
   new Map(Object.entries(objectOf(properties)) as [string, Json][])
 
 export const objectOf = (value: Json | undefined): Schema => (isRecord(value) ? value : {})
 
-export const partsOf = (value: Json | undefined): readonly Json[] =>
+export const toList = (value: Json | undefined): readonly Json[] =>
   value === undefined ? [] : Array.isArray(value) ? (value as readonly Json[]) : [value]
 
 export const textOf = (value: Json): string => (typeof value === 'string' ? value : JSON.stringify(value))
 
-export const listOf = (value: Json | undefined): readonly string[] => partsOf(value).map(textOf)
+export const listOf = (value: Json | undefined): readonly string[] => toList(value).map(textOf)

@@ -1,5 +1,5 @@
 import type { Json } from '@restate-preflight/core/model'
-import { partsOf, type Schema, textOf } from './alternatives.ts'
+import { toList, type Schema, textOf } from './alternatives.ts'
 
 /** The bounds of the receiver that cut off a part of the sender's interval, for example `maxLength 10`. */
 export const tighterBounds = (sent: Schema, received: Schema): readonly string[] =>
@@ -10,7 +10,7 @@ export const tighterBounds = (sent: Schema, received: Schema): readonly string[]
         const isWhole = measure.type !== 'number' || sent['type'] === 'integer'
         const endsOf = (schema: Schema) =>
           boundsOf(schema, measure, sign).map((end) => (isWhole ? closed(end) : end))
-        const sizes = partsOf(sent['enum']).map((value) => sign * sizeOf(value))
+        const sizes = toList(sent['enum']).map((value) => sign * sizeOf(value))
         const widest = measure.type !== 'number' && sign < 0 ? 0 : Infinity
         const own = [
           ...endsOf(sent),

@@ -4,14 +4,14 @@ import type { Json } from '@restate-preflight/core/model'
 import {
   type Alternative,
   alternativesOf,
-  fieldsOf,
+  readProperties,
   hasTypeOf,
   hasValue,
   isSame,
   listOf,
   objectOf,
   opaqueKeywords,
-  partsOf,
+  toList,
   type Schema,
   textOf,
 } from './alternatives.ts'
@@ -141,7 +141,7 @@ const worstOf = (changes: readonly SchemaChange[]): SchemaChange => {
 /** Each alternative of the sender needs one of the receiver that accepts it. If there is none, the closest one is described. */
 const closestChange = (place: Place, sent: Alternative, accepted: readonly Alternative[]): SchemaChange => {
   const ofType = accepted.filter((other) => hasTypeOf(other, sent))
-  const values = partsOf(sent['enum'])
+  const values = toList(sent['enum'])
   if (ofType.length > 1 && values.length > 1)
     return worstOf(values.map((value) => closestChange(place, { ...sent, enum: [value] }, ofType)))
   const [closest] = ofType
@@ -200,10 +200,10 @@ const changeInType = (place: Place, sent: Alternative, received: Alternative): S
 
 const valueWords = (sent: Schema, received: Schema, words: Words): readonly string[] => {
   if (received['enum'] === undefined || sent['type'] === 'null') return []
-  const allowed = partsOf(received['enum'])
+  const allowed = toList(received['enum'])
   return sent['enum'] === undefined
     ? [words.anyValue(listOf(allowed).join(' or '))]
-    : partsOf(sent['enum']).flatMap((value) => (hasValue(allowed, value) ? [] : words.value(textOf(value))))
+    : toList(sent['enum']).flatMap((value) => (hasValue(allowed, value) ? [] : words.value(textOf(value))))
 }
 
 const fieldChanges = (place: Place, sent: Schema, received: Schema): readonly SchemaChange[] => {
@@ -269,7 +269,7 @@ interface Field {
 
 /** Generators describe a value as it is written. So they list input fields as required that have a default or are computed. */
 const fieldsAt = (place: Place, object: Schema): ReadonlyMap<string, Field> => {
-  const [declared, required] = [fieldsOf(object), new Set(listOf(object['required']))]
+  const [declared, required] = [readProperties(object), new Set(listOf(object['required']))]
   return new Map(
     [...new Set([...declared.keys(), ...required])].map((name) => {
       const schema = declared.get(name) ?? object['additionalProperties']

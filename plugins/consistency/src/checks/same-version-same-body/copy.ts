@@ -1,5 +1,5 @@
 /** The content of a value in one place. */
-export interface Copy {
+export interface ValueCopy {
   /** The key of a node, or `theStore`. */
   readonly place: string
   readonly version: number

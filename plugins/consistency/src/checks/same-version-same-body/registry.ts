@@ -2,7 +2,7 @@ import { type ActionText, type Fact, type MetadataDigest, preflight } from '@res
 import { wasNotRequested } from '@restate-preflight/core/helpers'
 import { codecs } from '@restate-preflight/core/model'
 import { checkAgain, keepRunning, saveCachedRegistry, writeBack } from '../../repairs.ts'
-import { type Copy, theStore } from './copy.ts'
+import { type ValueCopy, theStore } from './copy.ts'
 
 /** Why there is nothing to compare; otherwise null. `copies` are those of the nodes that report a registry. */
 export const whyNotComparable = (
@@ -21,7 +21,10 @@ export const whyNotComparable = (
  * Restate never writes a version twice, so the store has lost what the nodes hold. Nodes that have restarted since then have the stored
  * content. Null unless the others agree, and no place has a newer version.
  */
-export const repairRegistry = (held: readonly Copy[], all: readonly Copy[]): readonly ActionText[] | null => {
+export const repairRegistry = (
+  held: readonly ValueCopy[],
+  all: readonly ValueCopy[],
+): readonly ActionText[] | null => {
   const stored = held.find(({ place }) => place === theStore)
   const others = held.filter(({ digest }) => digest !== stored?.digest)
   const [witness] = others

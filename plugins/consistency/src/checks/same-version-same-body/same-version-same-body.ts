@@ -16,7 +16,7 @@ import { nodesWithout } from '../../older-servers.ts'
 import { causesOfDifference } from '../../split-clusters.ts'
 import { undecoded } from '../../undecoded.ts'
 import { correctByHand, keepRunning } from '../../repairs.ts'
-import { type Copy, theStore } from './copy.ts'
+import { type ValueCopy, theStore } from './copy.ts'
 import { repairRegistry, whyNotComparable } from './registry.ts'
 
 /** The metadata that nodes return from their caches, with the name of the fact. */
@@ -121,7 +121,9 @@ const listNodesThatDropFeatures = (register: NodesConfiguration | undefined): re
 }
 
 /** Contents that can be compared. Version 0 is a placeholder that each node creates itself. */
-const comparable = (held: readonly (readonly [place: string, value: MetadataDigest])[]): readonly Copy[] =>
+const comparable = (
+  held: readonly (readonly [place: string, value: MetadataDigest])[],
+): readonly ValueCopy[] =>
   held.flatMap(([place, { bodyVersion, digest, codec }]) =>
     bodyVersion === null || bodyVersion === 0 || digest === null
       ? []
