@@ -7,7 +7,7 @@ import type { Interfaces } from '@oclif/core'
 import { commands } from './commands.ts'
 import { withRestateFlags } from './flags/restate-flags.ts'
 import { exitOnUncaughtErrors, reportEarlyExit } from './running/unexpected-end.ts'
-import { formatCommandError, exitCodeFor, explainLostDirectory } from './running/errors.ts'
+import { formatCommandError, chooseErrorExitCode, explainLostDirectory } from './running/errors.ts'
 import { cancellingSignals, deliverSignals, exitOnUnhandledSignals } from './processes/signals.ts'
 import { provideApi } from './plugins/provide-api.ts'
 import { supportTypeScriptFiles } from './plugins/typescript-files.ts'
@@ -35,7 +35,7 @@ export const main = async (typed: readonly string[]): Promise<void> => {
   const root = { root: join(import.meta.dirname, '..'), pjson, userPlugins: false }
   const fail = (thrown: unknown): void => {
     const error = explainLostDirectory(thrown)
-    const exitCode = exitCodeFor(error)
+    const exitCode = chooseErrorExitCode(error)
     if (exitCode !== 0)
       process.stderr.write(formatCommandError(error, argv, standardStreams().stderr, Object.keys(commands)))
     // If the verdict is already known, its exit code is kept. A later error, for example while writing a report, only changes an exit

@@ -1,6 +1,6 @@
 import { lifecycleOf, type Recording, waitingLeaders } from '@restate-preflight/core/host'
 import {
-  conditionOf as waitCondition,
+  parseCondition as waitCondition,
   isAvailable,
   isServiceOutage,
   recordedSource,

@@ -6,7 +6,7 @@ import { formats } from '@restate-preflight/reporters/formats'
 import type { ClusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { onSameCluster } from '../src/advice/same-cluster.ts'
-import { selectionIn } from '../src/commands/calls/selection-flags.ts'
+import { parseSelection } from '../src/commands/calls/selection-flags.ts'
 import { adminUrl, group, latest, old, scene } from './call-scenes.ts'
 import { judge } from './judge.ts'
 
@@ -36,7 +36,7 @@ const verified = async (cluster: ClusterBuilder, verbose = false) => {
 }
 const shown = async (cluster: ClusterBuilder, ...names: readonly string[]) =>
   callsPretty(
-    await showCalls(selectionIn(names, {}).places, {
+    await showCalls(parseSelection(names, {}).places, {
       ...inputOf(cluster),
       openReader: () => expect.unreachable(),
     }),
@@ -368,7 +368,7 @@ it.each([
   [[], { code: ['RT0007'] }, 'needs --failing'],
   [[], { before: 'noon' }, 'Invalid time for --before'],
 ])('refuses to select %j with %j', (names, flags, message) => {
-  expect(() => selectionIn(names, flags)).toThrow(message)
+  expect(() => parseSelection(names, flags)).toThrow(message)
 })
 
 it('groups long names under their service, and keeps the plot', async () => {

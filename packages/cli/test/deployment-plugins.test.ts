@@ -1,14 +1,14 @@
 import { resolveSettings } from '@restate-preflight/config'
 import { type Config, defineCheck, definePlugin, facts } from '@restate-preflight/core'
 import { expect, it } from 'vitest'
-import { customChecksOf } from '../src/commands/can-i/custom-checks.ts'
+import { planCustomChecks } from '../src/commands/can-i/custom-checks.ts'
 
 const loadedFrom = (config: Config) =>
   ({ config, file: null, directory: import.meta.dirname, origin: 'none', source: null }) as const
 
 const prepareWith = (config: Config, isRemoval: boolean) => {
   const loaded = loadedFrom(config)
-  return customChecksOf(loaded, resolveSettings({ flags: {}, env: {}, config: loaded }), isRemoval)
+  return planCustomChecks(loaded, resolveSettings({ flags: {}, env: {}, config: loaded }), isRemoval)
 }
 
 it('asks only the custom checks about a deployment', async () => {
@@ -44,5 +44,5 @@ it('does not take an unexpected error for a plugin that is not installed', async
       throw new TypeError('unexpected')
     },
   }
-  await expect(customChecksOf({ ...loaded, config }, settings, true)).rejects.toThrow(TypeError)
+  await expect(planCustomChecks({ ...loaded, config }, settings, true)).rejects.toThrow(TypeError)
 })

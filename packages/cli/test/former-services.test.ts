@@ -1,7 +1,7 @@
 import { defineFact, facts } from '@restate-preflight/core'
 import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
-import { recordingIn } from '../src/connect/source.ts'
+import { parseSavedSnapshot } from '../src/connect/source.ts'
 import { judge } from './judge.ts'
 
 const former = defineFact('services.deployments', async (): Promise<unknown> => [])
@@ -14,7 +14,7 @@ const greeter = {
 
 const judged = async (cluster: ClusterBuilder) => {
   for (const fact of Object.values(facts)) if (fact.scope === 'services') cluster.forget(fact)
-  return judge(await recordingIn(JSON.stringify(cluster.build()), 'old.json'), {
+  return judge(await parseSavedSnapshot(JSON.stringify(cluster.build()), 'old.json'), {
     select: ['services', 'health/node-alive'],
   })
 }

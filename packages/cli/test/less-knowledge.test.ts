@@ -2,7 +2,7 @@ import { parseManifest } from '@restate-preflight/cluster/deployments'
 import { defineCheck, definePlugin, facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { deploymentFacts, type Recording } from '@restate-preflight/core/host'
 import { canIDeployment, type DeploymentQuestion, verify } from '@restate-preflight/deployments'
-import { conditionOf, planChecks, recordedSource, type Report, waitFor } from '@restate-preflight/engine'
+import { parseCondition, planChecks, recordedSource, type Report, waitFor } from '@restate-preflight/engine'
 import { canI, type CanIReport, judgeVersionChange } from '@restate-preflight/maintenance'
 import { canIConfigure } from '@restate-preflight/node-settings'
 import { headlineOf, pretty, statusPretty } from '@restate-preflight/reporters'
@@ -245,7 +245,7 @@ const commands: Readonly<Record<string, Command>> = {
     return screen.startsWith('✓') ? screen : null
   },
   wait: async (reads) => {
-    const conditions = [conditionOf('serving', []) ?? []].flat()
+    const conditions = [parseCondition('serving', []) ?? []].flat()
     const { met, notes = [] } = await waitFor({ ...live(reads, 2_000), conditions, holdMs: 0 })
     return met ? notes.join(' ') : null
   },

@@ -14,7 +14,7 @@ import { commandLines, errorCatalogue, toAction } from '@restate-preflight/core/
 import { openCalls } from '@restate-preflight/testkit'
 import { afterAll, expect, it } from 'vitest'
 import { completeSteps } from '../src/advice/same-cluster.ts'
-import { selectionFlags, selectionIn } from '../src/commands/calls/selection-flags.ts'
+import { selectionFlags, parseSelection } from '../src/commands/calls/selection-flags.ts'
 import { builtinPlugins } from '../src/plugins/builtin-plugins.ts'
 
 const asOf = '2026-01-01T12:00:00.000Z'
@@ -118,7 +118,7 @@ it.each<CallQuery>([
 ])('reads %j back from the printed arguments', async (query) => {
   const args = changeCalls('kill', query).input?.args.slice(1, -1) ?? []
   const { argv, flags } = await parse([...args], { flags: selectionFlags, strict: false })
-  expect(selectionIn(argv as string[], flags)).toEqual(query)
+  expect(parseSelection(argv as string[], flags)).toEqual(query)
 })
 
 it.each([

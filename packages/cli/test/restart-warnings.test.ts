@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Message } from '@restate-preflight/core'
-import { textsIn } from '@restate-preflight/core/host'
+import { listTemplates } from '@restate-preflight/core/host'
 import { expect, it } from 'vitest'
 import { loadBuiltinPlugins } from '../src/plugins/builtin-plugins.ts'
 
@@ -66,7 +66,7 @@ const messages = (await loadBuiltinPlugins())
     Object.entries<Message>(messages).map(([name, message]) => ({
       name: `${id} ${name}`,
       message,
-      texts: [...textsIn(message), readSection(id, name)],
+      texts: [...listTemplates(message), readSection(id, name)],
     })),
   )
 
@@ -78,7 +78,7 @@ it('forbids restarts with each message that warns against them, or states why no
 
 it('says "Do not restart any node" in exactly the messages that forbid it', () => {
   const saying = messages.filter(({ message }) =>
-    textsIn(message).some((text) => text.startsWith('Do not restart any node')),
+    listTemplates(message).some((text) => text.startsWith('Do not restart any node')),
   )
   expect(saying).toEqual(messages.filter(({ message }) => message.keepNodesRunning))
   expect(saying.length).toBeGreaterThan(20)

@@ -39,7 +39,7 @@ export {
   waiversPath,
 } from './waivers/load-waivers.ts'
 export { readInstant } from './waivers/instant.ts'
-export { formatPath, refusalOf, shortPath } from './validation/refusal.ts'
+export { formatPath, combineMistakes, shortPath } from './validation/refusal.ts'
 export { checkMistakes, validateChecks } from './validate-checks.ts'
 export { type Mistake } from './mistake.ts'
 export { outputMistakes, validateOutput } from './validate-output.ts'

@@ -13,7 +13,7 @@ import type { FilesByPath } from './imports.ts'
 import { readConfig, refuseForeignManifest, searchConfig } from './read-config.ts'
 import { cronMistakes } from './schedules/schedules.ts'
 import type { Mistake } from './mistake.ts'
-import { type ConfigSource, formatPath, refusalOf } from './validation/refusal.ts'
+import { type ConfigSource, formatPath, combineMistakes } from './validation/refusal.ts'
 import { findUndecodedTexts } from './validation/undecoded-texts.ts'
 import { withoutMistakes } from './validation/without-mistakes.ts'
 import { withVariables } from './variables.ts'
@@ -60,7 +60,7 @@ export const loadConfig = async (options: LoadOptions): Promise<LoadedConfig> =>
   if (mistakes.length === 0) return loaded
   const unset = new Map<string, PreflightError>()
   for (const [part, own] of Map.groupBy(mistakes, optionalPart)) {
-    const refusal = await refusalOf(own, loaded.source)
+    const refusal = await combineMistakes(own, loaded.source)
     if (part === null) throw refusal
     unset.set(part, refusal)
   }

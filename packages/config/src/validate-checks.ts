@@ -5,7 +5,7 @@ import { servicesCollector } from './admin-settings.ts'
 import { applyClusterChecks } from './cluster-checks.ts'
 import type { LoadedConfig } from './load-config.ts'
 import { shown, suggestion, type Mistake, type ConfigPath } from './mistake.ts'
-import { formatPath, maxListed, refusalOf } from './validation/refusal.ts'
+import { formatPath, maxListed, combineMistakes } from './validation/refusal.ts'
 
 /** An object with options: a check or a collector. */
 interface Configurable {
@@ -25,7 +25,7 @@ export const validateChecks = async (
   cluster: string | null = null,
 ): Promise<void> => {
   const mistakes = checkMistakes(config, checks, collectors, [cluster])
-  if (mistakes.length > 0) throw await refusalOf(mistakes, source)
+  if (mistakes.length > 0) throw await combineMistakes(mistakes, source)
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { Config } from '@restate-preflight/core'
 import type { LoadedConfig } from './load-config.ts'
 import { type Mistake, shown, suggestion } from './mistake.ts'
-import { refusalOf } from './validation/refusal.ts'
+import { combineMistakes } from './validation/refusal.ts'
 
 /** Output formats in a configuration that do not exist. */
 export const outputMistakes = ({ output = [] }: Config, formats: readonly string[]): readonly Mistake[] =>
@@ -21,5 +21,5 @@ export const validateOutput = async (
   formats: readonly string[],
 ): Promise<void> => {
   const mistakes = outputMistakes(config, formats)
-  if (mistakes.length > 0) throw await refusalOf(mistakes, source)
+  if (mistakes.length > 0) throw await combineMistakes(mistakes, source)
 }

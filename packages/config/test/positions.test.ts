@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { positionsIn } from '../src/position/positions.ts'
+import { locateValues } from '../src/position/positions.ts'
 
 describe('positionsIn JSON', () => {
   it('finds every value of any JSON', async () => {
@@ -9,7 +9,7 @@ describe('positionsIn JSON', () => {
         const plain = JSON.parse(JSON.stringify(value)) as unknown
         const text = JSON.stringify(plain, null, 2)
         for (const { path, value: part } of partsOf(plain)) {
-          const { line, column = 0 } = positionsIn(text)(path) ?? { line: 0 }
+          const { line, column = 0 } = locateValues(text)(path) ?? { line: 0 }
           const rest = [text.split('\n')[line - 1]?.slice(column - 1), ...text.split('\n').slice(line)].join(
             '\n',
           )
@@ -24,7 +24,7 @@ describe('positionsIn JSON', () => {
     [['a', 'missing'], { line: 2, column: 8 }],
     [[], { line: 1, column: 1 }],
   ])('finds %j', (path, position) => {
-    expect(positionsIn('{\n  "a": { "b": [1, 22] }\n}')(path)).toEqual(position)
+    expect(locateValues('{\n  "a": { "b": [1, 22] }\n}')(path)).toEqual(position)
   })
 })
 
@@ -80,10 +80,10 @@ last:
     [['list', 7], 3],
     [['nested', 'missing'], 10],
   ])('finds %j on line %i', (path, line) => {
-    expect(positionsIn(text)(path)).toEqual({ line })
+    expect(locateValues(text)(path)).toEqual({ line })
   })
 
   it('returns nothing for a path that does not exist', () => {
-    expect(positionsIn(text)(['missing'])).toBeNull()
+    expect(locateValues(text)(['missing'])).toBeNull()
   })
 })

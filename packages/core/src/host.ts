@@ -55,7 +55,7 @@ export {
   type WaivedBy,
   worstSeverity,
 } from './checks/finding.ts'
-export { type FindingText, inSingular, placeholdersIn, textsIn } from './checks/message.ts'
+export { type FindingText, inSingular, placeholdersIn, listTemplates } from './checks/message.ts'
 export { resolveOptions } from './checks/option.ts'
 export { plainJson } from './checks/plain-json.ts'
 export {
@@ -90,7 +90,7 @@ export { toErrorRecord } from './error/preflight-error.ts'
 export { errorKind, isDown } from './facts/silence.ts'
 export { evaluateCheck } from './evaluate/evaluate.ts'
 export type { EvaluationInput, Judgement, Outcome, Reading } from './evaluate/outcome.ts'
-export { outsideOf } from './evaluate/outside.ts'
+export { findOutcomeOutsideScope } from './evaluate/outside.ts'
 export { fileThatCreated, messageWithPlace } from './evaluate/place.ts'
 export {
   isAboutServices,
@@ -179,7 +179,13 @@ export { diffNodes } from './metadata/diff/diff-nodes.ts'
 export { diffPartitions } from './metadata/diff/diff-partitions.ts'
 export { impossibleChanges } from './metadata/diff/impossible-changes.ts'
 export { admitLogServers } from './what-if/kept-out.ts'
-export { type CachedKey, cachedVersionNames, keysOf, laterKeys, wellKnownKeys } from './metadata/places.ts'
+export {
+  type CachedKey,
+  cachedVersionNames,
+  listMetadataKeys,
+  laterKeys,
+  wellKnownKeys,
+} from './metadata/places.ts'
 export {
   type MetadataAt,
   type MetadataNode,
@@ -287,7 +293,7 @@ export { capitalized } from './words/words.ts'
 export { whyTooOld } from './versions/too-old.ts'
 export { shownSetting, withheldSetting } from './metadata/shown-setting.ts'
 export { memberReadOf } from './members/member-read.ts'
-export { membersIn, termReadingOf, weaknessIn } from './members/weakness.ts'
+export { readStoreMembers, termReadingOf, describeStoreWeakness } from './members/weakness.ts'
 export type { LargeValues } from './metadata/large-values.ts'
 export { describeNewerRelease, describeNewerVersion, findLastKnown } from './versions/newer-version.ts'
 export { acceptPlugin, refuseDuplicateChecks } from './checks/accept-plugin.ts'

@@ -1,5 +1,5 @@
 import { facts, type Snapshot } from '@restate-preflight/core'
-import { instantOf, membersIn } from '@restate-preflight/core/host'
+import { instantOf, readStoreMembers } from '@restate-preflight/core/host'
 import { runChecks } from '@restate-preflight/engine'
 import { withMemberReads } from '@restate-preflight/engine/parts'
 import { clusterBuilder, memberReads, type MembersShape } from '@restate-preflight/testkit'
@@ -61,7 +61,7 @@ it.each<[string, MembersShape, string, number]>([
 ])('reads no longer than it takes to judge %s', async (_, shape, state, ms) => {
   const { source, clock } = running(shape)
   const snapshot = await withMemberReads(source, clock).collect(request)
-  expect([membersIn(snapshot).members[2]?.state, clock.now()]).toEqual([state, ms])
+  expect([readStoreMembers(snapshot).members[2]?.state, clock.now()]).toEqual([state, ms])
 })
 
 it.each([
@@ -72,7 +72,7 @@ it.each([
   'finds a disk %s if its quantiles show one long write, and its fsyncs take %j ms',
   async (expected, N3, ms) => {
     const { source, clock } = running({ ...writing(null, 707), fsyncMs: { N3 } })
-    const { members } = membersIn(await withMemberReads(source, clock).collect(request))
+    const { members } = readStoreMembers(await withMemberReads(source, clock).collect(request))
     expect(members[2]?.state).toBe('weak')
     expect([members[2]?.slowness?.stalls ? 'stalled' : 'slow', clock.now()]).toEqual([expected, ms])
   },
@@ -107,12 +107,12 @@ it('counts the pauses in the duration of a run', async () => {
 it('does not wait in a run that does not ask for the figures', async () => {
   const { source, clock } = running({ fsyncMs: { N3: 700 } })
   const snapshot = await withMemberReads(source, clock).collect({ needs: new Set(), signal })
-  expect([membersIn(snapshot).members, clock.now()]).toEqual([[], 0])
+  expect([readStoreMembers(snapshot).members, clock.now()]).toEqual([[], 0])
 })
 
 it('has no figures of a node that has restarted between the reads', async () => {
   const { source, clock } = running({}, 1_000)
-  const [first] = membersIn(await withMemberReads(source, clock).collect(request)).members
+  const [first] = readStoreMembers(await withMemberReads(source, clock).collect(request)).members
   expect(first).toMatchObject({ state: 'unknown', fsyncMs: null, readMs: null, failedWrites: null })
 })
 
@@ -121,7 +121,7 @@ it('compares a frequent run with the previous one, without waiting', async () =>
   state.previous = (await withMemberReads(source, clock, { continues: true }).collect(request)).facts
   await clock.sleep(60_000 - clock.now())
   const snapshot = await withMemberReads(source, clock, { continues: true }).collect(request)
-  expect([membersIn(snapshot).members[2]?.state, clock.now()]).toEqual(['weak', 60_000])
+  expect([readStoreMembers(snapshot).members[2]?.state, clock.now()]).toEqual(['weak', 60_000])
 })
 
 const disks = {
@@ -144,7 +144,7 @@ it.each([
   for (const disk of minutes.split(' ') as (keyof typeof disks)[]) {
     Object.assign(shape, disks[disk])
     const snapshot = await withMemberReads(source, clock, { continues: true }).collect(request)
-    const slowness = membersIn(snapshot).members[2]?.slowness
+    const slowness = readStoreMembers(snapshot).members[2]?.slowness
     seen.push(slowness ? (slowness.stalls ?? 'slow') : '-')
     state.previous = snapshot.facts
     await clock.sleep(60_000)

@@ -5,7 +5,7 @@ import { examineConfiguration } from '../src/examine/examine.ts'
 import { readConfigurations } from '../src/read/read-configuration.ts'
 import { isName, withoutValues } from '../src/read/secrets.ts'
 import { commandWords, dumpCommand } from '../src/examine/server-command.ts'
-import { refusalIn } from '../src/examine/server-program.ts'
+import { findServerRefusal } from '../src/examine/server-program.ts'
 import type { Server } from '../src/examine/server.ts'
 import { byId, type Setting } from '../src/read/setting.ts'
 import { tomlSettings } from '../src/read/toml-settings.ts'
@@ -165,11 +165,11 @@ describe('the server program', () => {
       { message: 'the server crashes: overflow' },
     ],
   ])('refuses a setting with %j', (stderr, refusal) => {
-    expect(refusalIn(stderr)).toMatchObject(refusal)
+    expect(findServerRefusal(stderr)).toMatchObject(refusal)
   })
 
   it('refuses nothing if its wrapper fails', () => {
-    expect(refusalIn('docker: Error response from daemon: no space left on device')).toBeNull()
+    expect(findServerRefusal('docker: Error response from daemon: no space left on device')).toBeNull()
   })
 
   it.each([

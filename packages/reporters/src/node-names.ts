@@ -12,7 +12,7 @@ export const namesOf = derived((nodes: readonly NodeOfReport[]): NameOf =>
 )
 
 /** Node names for people, from the nodes of the cluster. */
-export const namesIn = ({ cluster }: Pick<StatusReport, 'cluster'>): NameOf => namesOf(cluster.nodes)
+export const nameClusterNodes = ({ cluster }: Pick<StatusReport, 'cluster'>): NameOf => namesOf(cluster.nodes)
 
 /** Nodes in the order for people: by name, and those without a name last. In JSON, they are sorted by ID. */
 export const sortedByName = <Node extends NodeOfReport>(nodes: readonly Node[]): readonly Node[] =>
@@ -22,7 +22,7 @@ export const sortedByName = <Node extends NodeOfReport>(nodes: readonly Node[]):
 
 /** Replaces IDs by names in the data about the metadata store, for tables and sentences. */
 export const withNamedServers = <R extends StatusReport>(report: R): R => {
-  const name = namesIn(report)
+  const name = nameClusterNodes(report)
   const { metadata, store } = report.cluster
   return {
     ...report,

@@ -1,6 +1,6 @@
 import type { Grade, Report, Verdict } from '@restate-preflight/engine'
 import { agree, type Target } from '@restate-preflight/core'
-import { namesIn } from './node-names.ts'
+import { nameClusterNodes } from './node-names.ts'
 import { listed } from './screen/layout.ts'
 
 /** The name in the configuration, because many clusters keep Restate's default name. Otherwise the cluster's own name, or its address. */
@@ -40,7 +40,7 @@ export const verdictTones: Readonly<Record<Verdict, 'good' | 'warning' | 'bad'>>
 
 /** `nodes n1 (N2), n3 (N3); partition 4`. The target `cluster` is not shown. */
 export const targetText = (targets: readonly Target[], report: Pick<Report, 'cluster'>): string => {
-  const name = namesIn(report)
+  const name = nameClusterNodes(report)
   return [...Map.groupBy(targets, ({ kind }) => kind)]
     .filter(([kind]) => kind !== 'cluster')
     .map(([kind, own]) => {

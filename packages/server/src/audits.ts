@@ -3,7 +3,7 @@ import type { AuditChange, Report } from '@restate-preflight/engine'
 import { type History, listAuditChanges, type RecordedRun } from '@restate-preflight/history'
 import type { LiveCluster } from './live.ts'
 import type { Schedule } from './setup.ts'
-import { recordedOf } from './timeline.ts'
+import { findRecordedCluster } from './timeline.ts'
 
 /** A schedule other than the regular check of a cluster. */
 export interface Audit extends Rhythm {
@@ -43,7 +43,7 @@ export const lastRecordedAudit = async (
   cluster: LiveCluster,
   profile: string,
 ): Promise<Report | null> => {
-  const recorded = await recordedOf(history, cluster)
+  const recorded = await findRecordedCluster(history, cluster)
   if (recorded === undefined) return null
   const [last] = await history.runs(recorded.id, { from: 0, reportsOf: profile, limit: 1 })
   return last === undefined ? null : history.report(last.id)
@@ -53,7 +53,7 @@ const maxRuns = 30
 
 /** Reads the earlier runs with the profile of a report. */
 export const auditPastOf = async (history: History, name: string, report: Report): Promise<AuditPast> => {
-  const recorded = await recordedOf(history, { name, report })
+  const recorded = await findRecordedCluster(history, { name, report })
   const query = {
     from: 0,
     before: Date.parse(report.run.endedAt),

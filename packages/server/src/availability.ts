@@ -40,7 +40,7 @@ const maxRuns = 150_000
 const maxServices = 20
 
 /** The cluster is unavailable from the start to the end of each outage, and while nothing answers. Null with fewer than two runs. */
-export const availabilityIn = async (
+export const measureClusterAvailability = async (
   history: History,
   cluster: number,
   { from, pauses, maxPauseMs }: CheckedTime,
@@ -65,7 +65,7 @@ export const availabilityIn = async (
     return { since: began, until: end - until <= maxPauseMs ? end : until }
   }
   const during = (own: readonly Period[]): Availability | null =>
-    availabilityOf(checked, [...stalls, ...own.map(toSeenTime)], pauses)
+    measureShareWithoutOutages(checked, [...stalls, ...own.map(toSeenTime)], pauses)
   const of = (service: string | null): Availability | null =>
     during(outages.filter((outage) => [null, service].includes(serviceIn(outage))))
   const names = [...new Set(outages.toReversed().flatMap((outage) => serviceIn(outage) ?? []))].slice(
@@ -83,7 +83,7 @@ export const availabilityIn = async (
 }
 
 /** The share of a time without outages. Pauses count as neither available nor unavailable. */
-export const availabilityOf = (
+export const measureShareWithoutOutages = (
   time: RunGap,
   outages: readonly RunGap[],
   pauses: readonly RunGap[],

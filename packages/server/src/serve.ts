@@ -7,12 +7,12 @@ import { readEarlierAlerts } from './alerts/earlier-file.ts'
 import { alertLedger } from './fleet/ledger.ts'
 import { joinedOutbox, memoryOutbox, storedOutbox } from './alerts/outbox.ts'
 import { databaseAlert } from './alerts/own-alerts.ts'
-import { receiversOf } from './alerts/receivers.ts'
+import { createReceivers } from './alerts/receivers.ts'
 import { auditsOf } from './audits.ts'
 import type { ServeClock } from './clock.ts'
 import { describeSchedules } from './describe-schedules.ts'
-import { maxAgeIn, outlineOf, type Outlines } from './fleet/outline.ts'
-import { type FleetMember, membersIn } from './fleet/roster.ts'
+import { findFleetMaxAge, outlineOf, type Outlines } from './fleet/outline.ts'
+import { type FleetMember, rankFleetMembers } from './fleet/roster.ts'
 import type { SchedulerHost } from './fleet/scheduler-host.ts'
 import { differenceAmong, workersOf, wrongClocksAmong } from './fleet/workers.ts'
 import { serveGrpcHealth } from './grpc-health.ts'
@@ -64,7 +64,7 @@ export const serve = async (input: ServeInput): Promise<void> => {
   const { token, grpc } = input.setup.settings
   const earlierAlerts = readEarlierAlerts(input.earlierAlertsFile)
   let { setup } = input
-  let receivers = receiversOf(setup.settings.alerts)
+  let receivers = createReceivers(setup.settings.alerts)
   let outline = outlineOf(setup.clusters, receivers)
   let members: readonly FleetMember[] = []
   let scheduler: Scheduler | null = null
@@ -77,10 +77,12 @@ export const serve = async (input: ServeInput): Promise<void> => {
   const outbox = joinedOutbox(stored, memory)
   const watchedClusterOf = (name: string) => setup.clusters.find((watched) => watched.name === name)
   const outlines = (fleet?: FleetParts): Outlines => [
-    ...new Set((isShared && fleet ? membersIn(fleet) : members).map(({ configuration }) => configuration)),
+    ...new Set(
+      (isShared && fleet ? rankFleetMembers(fleet) : members).map(({ configuration }) => configuration),
+    ),
     outline,
   ]
-  const findMaxAgeMs = (name: string) => maxAgeIn(outlines(), watchedClusterOf(name)?.key ?? '')
+  const findMaxAgeMs = (name: string) => findFleetMaxAge(outlines(), watchedClusterOf(name)?.key ?? '')
   const summarize = (cluster: LiveCluster) => {
     const now = Date.parse(cluster.report?.run.endedAt ?? '') + live.ageOf(cluster.name)
     return summaryOf(cluster, findMaxAgeMs(cluster.name), now)
@@ -191,7 +193,7 @@ export const serve = async (input: ServeInput): Promise<void> => {
   }
   const apply = async (next: Setup) => {
     setup = next
-    receivers = receiversOf(next.settings.alerts)
+    receivers = createReceivers(next.settings.alerts)
     outline = outlineOf(next.clusters, receivers)
     activeSince = performance.now()
     live.keep(

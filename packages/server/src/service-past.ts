@@ -12,7 +12,7 @@ import {
   listOutageTimes,
   type MarkedOutage,
   type PastOutage,
-  recordedOf,
+  findRecordedCluster,
   toPastOutage,
   toStatePeriod,
 } from './timeline.ts'
@@ -47,7 +47,7 @@ export const servicePastOf = async (
   service: string,
   from: number,
 ): Promise<ServicePast | null> => {
-  const recorded = await recordedOf(history, cluster)
+  const recorded = await findRecordedCluster(history, cluster)
   if (recorded === undefined) return null
   const numbers = await history.numbers(recorded.id, {
     metrics: plotted.map(({ id }) => id),

@@ -11,7 +11,7 @@ import {
 } from '@restate-preflight/history'
 import { namesOf } from '@restate-preflight/reporters/page'
 import type { LiveCluster } from './live.ts'
-import { type PastOutage, recordedOf, toPastOutage } from './timeline.ts'
+import { type PastOutage, findRecordedCluster, toPastOutage } from './timeline.ts'
 import { type Trend, buildChartTrend } from './trend.ts'
 
 /** What runs have recorded about the metadata store. */
@@ -47,7 +47,7 @@ export const storePastOf = async (
   cluster: LiveCluster,
   from: number,
 ): Promise<StorePast | null> => {
-  const recorded = await recordedOf(history, cluster)
+  const recorded = await findRecordedCluster(history, cluster)
   if (recorded === undefined) return null
   const metrics = [...ofNodes, ...ofStore].map(({ id }) => id)
   const runs = await history.numbers(recorded.id, {

@@ -13,9 +13,9 @@ import {
   samplesOf,
   serviceIn,
   serviceSamples,
-  servicesIn,
+  rankRecordedServices,
 } from '@restate-preflight/history'
-import { type Availabilities, availabilityIn } from './availability.ts'
+import { type Availabilities, measureClusterAvailability } from './availability.ts'
 import type { LiveCluster } from './live.ts'
 import { type Trend, buildChartTrend } from './trend.ts'
 
@@ -96,11 +96,11 @@ const maxServices = 8
 const maxRegistrations = 100
 
 /** Null if no run of the cluster was recorded. */
-export const pastOf = async (history: History, cluster: LiveCluster, span: Span): Promise<Past | null> => {
-  const recorded = await recordedOf(history, cluster)
+export const findPast = async (history: History, cluster: LiveCluster, span: Span): Promise<Past | null> => {
+  const recorded = await findRecordedCluster(history, cluster)
   return recorded === undefined
     ? null
-    : pastIn(history, cluster, recorded, span.from, await pausesIn(history, recorded, span))
+    : readRecordedPast(history, cluster, recorded, span.from, await pausesIn(history, recorded, span))
 }
 
 /** Null if no run of the cluster was recorded. */
@@ -110,16 +110,16 @@ export const timelineOf = async (
   span: Span,
   page: HistoryPage,
 ): Promise<DashboardTimeline | null> => {
-  const recorded = await recordedOf(history, cluster)
+  const recorded = await findRecordedCluster(history, cluster)
   if (recorded === undefined) return null
   const { from } = span
   const pauses = await pausesIn(history, recorded, span)
   const periods = await history.periods(recorded.id, { from, kinds: ['services', 'deployment'] })
   return {
     ...(await historyReport(history, recorded, from, page)),
-    ...(await pastIn(history, cluster, recorded, from, pauses)),
+    ...(await readRecordedPast(history, cluster, recorded, from, pauses)),
     trends: await trendsIn(history, recorded, from, cluster.report?.run.profile),
-    availability: await availabilityIn(history, recorded.id, { ...span, pauses }),
+    availability: await measureClusterAvailability(history, recorded.id, { ...span, pauses }),
     servicesExamined: periods.filter(({ kind }) => kind === 'services').map(durationOf),
     registrations: registrationsIn(periods, Math.max(from, recorded.firstRunAt))
       .flatMap(({ registration, since }) =>
@@ -156,7 +156,7 @@ const trendsIn = async (
     const title = titles[metric.id] ?? metric.title
     if (metric.per !== 'service')
       return [buildChartTrend({ ...metric, title }, samplesOf(runs, metric.id, null))]
-    return servicesIn(runs, metric.id)
+    return rankRecordedServices(runs, metric.id)
       .slice(0, maxServices)
       .map((service) => ({
         ...buildChartTrend(
@@ -170,7 +170,7 @@ const trendsIn = async (
 }
 
 /** A cluster in the history; undefined if no run of it was recorded. */
-export const recordedOf = (
+export const findRecordedCluster = (
   history: History,
   { name, report }: Pick<LiveCluster, 'name' | 'report'>,
 ): Promise<RecordedCluster | undefined> =>
@@ -180,7 +180,7 @@ export const recordedOf = (
     address: report && identifyingAddress(report.run),
   })
 
-const pastIn = async (
+const readRecordedPast = async (
   history: History,
   { report }: LiveCluster,
   { id, firstRunAt, lastRunAt }: RecordedCluster,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { type Check, type FindingDraft, nodeNames, type Snapshot, type Target } from '@restate-preflight/core'
-import { type Judgement, type Outcome, outsideOf, toAction } from '@restate-preflight/core/host'
+import { type Judgement, type Outcome, findOutcomeOutsideScope, toAction } from '@restate-preflight/core/host'
 import { satisfies } from 'semver'
 import { snapshotOf, type Case, type CheckTable, type ExpectedFinding } from './check-table.ts'
 import { draftsOf, messageIdOf, checkMistakesIn, observe } from './observed.ts'
@@ -28,7 +28,7 @@ export const testCheck = ({ describe, it }: TestRunner, check: Check, table: Che
     const leftOut = new Set<string>()
     const judge = (testCase: Case): readonly Judgement[] => {
       const snapshot = snapshotOf(testCase)
-      const outside = outsideFor(check, snapshot)
+      const outside = createScopeRule(check, snapshot)
       const { judgements, readings } = observe(check, snapshot, testCase.options, (target) => {
         const outcome = outside(target)
         if (outcome?.kind === 'skipped') leftOut.add(target.id)
@@ -130,10 +130,10 @@ const comparable = (draft: FindingDraft, expected: unknown) => {
   }
 }
 
-/** The outcomes for targets that a check does not apply to, as in a run; see `outsideOf`. */
-const outsideFor =
+/** The outcomes for targets that a check does not apply to, as in a run; see `findOutcomeOutsideScope`. */
+const createScopeRule =
   (check: Check, snapshot: Snapshot) =>
   (target: Target): Outcome | null =>
-    outsideOf(check, snapshot, target, (version, range) =>
+    findOutcomeOutsideScope(check, snapshot, target, (version, range) =>
       satisfies(version, range, { includePrerelease: true }),
     )

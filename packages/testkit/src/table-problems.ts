@@ -1,5 +1,5 @@
 import { type Check, facts, type Message } from '@restate-preflight/core'
-import { placeholdersIn, textsIn } from '@restate-preflight/core/host'
+import { placeholdersIn, listTemplates } from '@restate-preflight/core/host'
 import { snapshotOf, type Case, type CheckTable, type ExpectedFinding } from './check-table.ts'
 
 /** What the test cases have covered. */
@@ -82,7 +82,7 @@ const proseIn = (check: Check, finding: ExpectedFinding | string): readonly stri
 
 const unknownData = (message: Message, { data = {}, message: id }: ExpectedFinding): readonly string[] =>
   Object.keys(data)
-    .filter((name) => !textsIn(message).flatMap(placeholdersIn).includes(name))
+    .filter((name) => !listTemplates(message).flatMap(placeholdersIn).includes(name))
     .map((name) => `asserts "${name}" in its data, but the message "${id}" does not have this placeholder`)
 
 /** A check can use a fact under two names. Declaring `facts.step` decides where a check runs, even if it is not read. */

@@ -11,7 +11,7 @@ export interface SeenReplica {
 }
 
 /** The replicas of a partition in these views. Broken replicas only report defaults, so they are left out. */
-export const replicasOf = (
+export const listSeenReplicas = (
   views: ReadonlyMap<string, ClusterStateView>,
   partition: number,
 ): readonly SeenReplica[] =>

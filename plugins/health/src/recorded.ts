@@ -2,7 +2,7 @@ import type { Fact, RecordedHistory } from '@restate-preflight/core'
 import type { Endings } from './silence.ts'
 
 /** What earlier runs have recorded. Without it, the check is skipped, because not every user records runs. */
-export const recordedIn = (
+export const requireRecorded = (
   history: Fact<RecordedHistory>,
   { notApplicable }: Pick<Endings, 'notApplicable'>,
 ): RecordedHistory =>

@@ -3,7 +3,7 @@ import type { NodesConfiguration, RegisteredNode } from '@restate-preflight/core
 import type { Endings } from './silence.ts'
 
 /** The entry of a node in nodes_config. If there is none, the check is skipped for the node. */
-export const registrationOf = (
+export const requireRegistration = (
   { nodes }: NodesConfiguration,
   node: string,
   { nameOf, notApplicable }: Endings,

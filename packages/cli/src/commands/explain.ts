@@ -10,7 +10,7 @@ import { withLocalNode } from '../connect/with-nodes.ts'
 import { listSettings } from '../help/cluster-settings.ts'
 import { type RunFlags, startRun } from '../running/command-run.ts'
 import { pluginPage, profilePage } from '../help/configured-pages.ts'
-import { factIn, factPage, factsByWord } from '../help/fact-page.ts'
+import { readFactLikeCheck, factPage, factsByWord } from '../help/fact-page.ts'
 import { PreflightCommand } from '../running/base-command.ts'
 import { loadBuiltinPlugins } from '../plugins/builtin-plugins.ts'
 import { checkIds, checkPage, nearestHint, noSuchCheck } from '../help/check-page.ts'
@@ -137,7 +137,7 @@ export default class Explain extends PreflightCommand {
       )
     const source = withSettings(recordedSource(await readRecording(file)), settings)
     const snapshot = await source.collect({ needs: new Set([fact.id]), signal: new AbortController().signal })
-    const { value, gaps } = factIn(snapshot, fact)
+    const { value, gaps } = readFactLikeCheck(snapshot, fact)
     for (const gap of gaps) process.stderr.write(`${printable(gap)}\n`)
     if (value === undefined) process.exitCode = exitCodes.inconclusive
     else process.stdout.write(json(value))

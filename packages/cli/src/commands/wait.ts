@@ -3,7 +3,7 @@ import { nearestWord } from '@restate-preflight/config'
 import {
   abortCause,
   type Condition,
-  conditionOf,
+  parseCondition,
   conditionWords,
   exitCodes,
   type PlannedCheck,
@@ -81,7 +81,7 @@ Exit codes: 0 all conditions are met, 4 timed out, or waiting cannot help until 
     const prepared = words.some((word) => word.includes('/'))
       ? await prepare(loaded, settings, { all: true })
       : null
-    const conditions = words.map((word) => conditionFor(word, prepared?.plan.planned ?? []))
+    const conditions = words.map((word) => requireCondition(word, prepared?.plan.planned ?? []))
     using run = startRun(flags, settings, { prepared, isSilent: true })
     await using source = await run.open()
     const reporters = await import('@restate-preflight/reporters')
@@ -118,8 +118,8 @@ const exitCodeOf = (end: WaitReport['end'], signal: AbortSignal): number => {
   }
 }
 
-const conditionFor = (word: string, checks: readonly PlannedCheck[]): Condition => {
-  const condition = conditionOf(word, checks)
+const requireCondition = (word: string, checks: readonly PlannedCheck[]): Condition => {
+  const condition = parseCondition(word, checks)
   if (condition !== undefined) return condition
   const known = [...conditionWords, ...checks.map(({ check }) => check.id)]
   const nearest = nearestWord(word, known)

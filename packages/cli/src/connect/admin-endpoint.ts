@@ -12,7 +12,7 @@ import { ownShell, type TokenSource, tokenSourceOf } from './admin-token.ts'
  * How to reach the Admin API at a URL of the settings. The token is read here, so that it is never part of the settings.
  * @throws PreflightError RP1007, RP1008, RP1045 or RP1046.
  */
-export const adminEndpointOf = async (settings: Settings, url: string): Promise<AdminEndpoint> => {
+export const readAdminSettings = async (settings: Settings, url: string): Promise<AdminEndpoint> => {
   const address = parseAdminUrl(url)
   // The URL has been chosen together with its own credentials.
   const source =

@@ -9,7 +9,7 @@ import {
 } from '@restate-preflight/cluster'
 import type { Settings } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
-import { adminEndpointOf } from './admin-endpoint.ts'
+import { readAdminSettings } from './admin-endpoint.ts'
 import { gatewayOf } from './gateway.ts'
 import { withNodes } from './with-nodes.ts'
 
@@ -30,7 +30,7 @@ export const connectWithAdmin = async (
 ): Promise<Cluster> => {
   const options = await connectionOf(settings)
   const { adminUrl } = settings
-  const admin = adminUrl === null ? undefined : () => adminEndpointOf(settings, adminUrl)
+  const admin = adminUrl === null ? undefined : () => readAdminSettings(settings, adminUrl)
   // Errors in the URL and the token must appear before the first connection.
   await admin?.()
   return openCluster({ ...options, admin, now: () => new Date(now()) })

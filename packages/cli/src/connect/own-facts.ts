@@ -5,7 +5,7 @@ import { type ErrorCode, facts, PreflightError } from '@restate-preflight/core'
 import { factOf } from '@restate-preflight/core/host'
 import { systemClock, type PlannedCollector } from '@restate-preflight/engine'
 import { everyRunReads, withOwnFacts, type OpenClient } from '@restate-preflight/engine/collect'
-import { adminEndpointOf } from './admin-endpoint.ts'
+import { readAdminSettings } from './admin-endpoint.ts'
 import { adminOptionsOf } from './admin-options.ts'
 import type { OpenSource } from './disposable-source.ts'
 import { gatewayOf } from './gateway.ts'
@@ -22,16 +22,16 @@ export const collecting = (
   const adminOf = async ({
     snapshot,
     signal,
-  }: Parameters<OpenClient>[0]): ReturnType<typeof adminEndpointOf> => {
-    if (settings.adminUrl !== null) return adminEndpointOf(settings, settings.adminUrl)
+  }: Parameters<OpenClient>[0]): ReturnType<typeof readAdminSettings> => {
+    if (settings.adminUrl !== null) return readAdminSettings(settings, settings.adminUrl)
     // A run without checks of services has not searched for the Admin API.
     const needs = new Set([...everyRunReads, facts.adminApi].map(({ id }) => id))
     const found = facts.adminApi.id in snapshot.facts ? snapshot : await live.collect({ needs, signal })
     const api = factOf(found, facts.adminApi)
     if (api.status === 'unavailable') throw new PreflightError(api.error.code as ErrorCode, api.error.message)
-    const { adminEndpointIn } = await import('@restate-preflight/cluster/deployments')
+    const { findAdminEndpoint } = await import('@restate-preflight/cluster/deployments')
     const options = adminOptionsOf(settings, await (gateway ??= gatewayOf(settings)))
-    return adminEndpointIn(found, api.value.address, options, signal)
+    return findAdminEndpoint(found, api.value.address, options, signal)
   }
   /** Files are read again for each snapshot, so that renewed certificates and tokens are used. */
   const openClient: OpenClient = async (wanted) => {

@@ -78,13 +78,13 @@ const openFile = async (file: string): Promise<OpenSource> => ({
  * @throws PreflightError RP1201 to RP1204, or RP1213 if it was modified.
  */
 export const readRecording = async (file: string): Promise<Recording> =>
-  recordingIn(await readSourceText(file), file)
+  parseSavedSnapshot(await readSourceText(file), file)
 
 /**
  * Parses a saved snapshot or capture.
  * @throws PreflightError RP1202 to RP1204, or RP1213 if it was modified.
  */
-export const recordingIn = async (text: string, file: string): Promise<Recording> => {
+export const parseSavedSnapshot = async (text: string, file: string): Promise<Recording> => {
   const recording = parseRecording(text, file)
   if (!('integrity' in recording) && recording.capture === undefined) return withFormerServices(recording)
   const { unsealed } = await import('../saved/integrity.ts')

@@ -63,7 +63,7 @@ export const restatectlFlags = (args: readonly string[], flags: ClusterFlags): r
 }
 
 /** The flags that reach the cluster in the settings without a configuration. */
-export const clusterFlagsFor = (settings: Settings): ClusterFlags => ({
+export const buildClusterFlags = (settings: Settings): ClusterFlags => ({
   ...Object.fromEntries(
     settingRows
       .filter(([name, { repeatInAdvice }]) => repeatInAdvice !== undefined && name !== 'cluster')
@@ -92,7 +92,7 @@ const mayHaveCredentials = (name: FlagName, value: string): boolean =>
   name === 'admin-url' || name === 'proxy' || (name === 'history' && looksLikeDatabase(value))
 
 /** The flags in the arguments of a command that has failed. Those without a value are left out. */
-export const clusterFlagsIn = (argv: readonly string[]): ClusterFlags => {
+export const pickClusterFlags = (argv: readonly string[]): ClusterFlags => {
   const options = Object.fromEntries(ofClusters.map((name) => [name, optionOf(name)]))
   const { values } = parseArgs({ args: [...argv], options, strict: false })
   const isValid = ([name, value]: readonly [string, unknown]) =>

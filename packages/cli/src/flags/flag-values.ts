@@ -58,5 +58,5 @@ export const listenOf = (flag: string, text: string): Listen => {
 }
 
 /** The names in a flag that can be repeated, or list them with commas. */
-export const namesIn = (values: readonly string[] = []): readonly string[] =>
+export const splitNames = (values: readonly string[] = []): readonly string[] =>
   values.flatMap((value) => value.match(/[^\s,]+/g) ?? [])

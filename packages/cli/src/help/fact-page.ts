@@ -36,7 +36,7 @@ export const factPage = async (
 }
 
 /** A fact as a check sees it: the value if it is about the cluster, and otherwise the value of each subject. */
-export const factIn = (
+export const readFactLikeCheck = (
   snapshot: Snapshot,
   definition: FactDefinition<unknown>,
 ): { readonly value: unknown; readonly gaps: readonly string[] } => {

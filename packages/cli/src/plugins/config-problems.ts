@@ -6,7 +6,7 @@ import {
   type LoadedConfig,
   type Mistake,
   outputMistakes,
-  refusalOf,
+  combineMistakes,
   resolveSettings,
 } from '@restate-preflight/config'
 import { type Config, PreflightError, type Plugin } from '@restate-preflight/core'
@@ -40,7 +40,7 @@ export const validConfig = async ({ mistakes, ...loaded }: InspectedConfig): Pro
       ...selectorMistakes(config, plugins),
     )
   }
-  if (found.length > 0) throw await refusalOf(found, source)
+  if (found.length > 0) throw await combineMistakes(found, source)
   return loaded
 }
 
@@ -65,14 +65,14 @@ const clusterMistakes = async ({ clusters = {} }: Config, directory: string): Pr
     )
     return [
       ...addresses.map((address, index) =>
-        mistakeIn(['clusters', name, 'addresses', index], () => parseAddress(address)),
+        catchMistakes(['clusters', name, 'addresses', index], () => parseAddress(address)),
       ),
       ...Object.entries(addressMap).map(([advertised, reachable]) =>
-        mistakeIn(['clusters', name, 'addressMap', advertised], () =>
+        catchMistakes(['clusters', name, 'addressMap', advertised], () =>
           [advertised, reachable].map(parseAddress),
         ),
       ),
-      mistakeIn(['clusters', name, 'tls'], () => readTlsFiles(files, '')),
+      catchMistakes(['clusters', name, 'tls'], () => readTlsFiles(files, '')),
     ]
   })
   return (await Promise.all(found)).flat()
@@ -86,22 +86,22 @@ const selectorMistakes = ({ profiles = {} }: Config, plugins: readonly Plugin[])
           planChecks(plugins, { select: [], skip: [], settings: {}, [key]: [selector] })
           return []
         } catch (error) {
-          return [mistakeOf(['profiles', name, key, index], error)]
+          return [toMistake(['profiles', name, key, index], error)]
         }
       }),
     ),
   )
 
-const mistakeIn = async (path: Mistake['path'], attempt: () => unknown): Promise<readonly Mistake[]> => {
+const catchMistakes = async (path: Mistake['path'], attempt: () => unknown): Promise<readonly Mistake[]> => {
   try {
     await attempt()
     return []
   } catch (error) {
-    return [mistakeOf(path, error)]
+    return [toMistake(path, error)]
   }
 }
 
-const mistakeOf = (path: Mistake['path'], error: unknown): Mistake => {
+const toMistake = (path: Mistake['path'], error: unknown): Mistake => {
   if (PreflightError.is(error)) return { path, reason: error.message }
   throw error
 }

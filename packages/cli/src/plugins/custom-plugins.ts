@@ -4,7 +4,7 @@ import { isBuiltin } from '@restate-preflight/core/host'
 import { canForbidRestarts, matchesSelector, type PlannedCheck } from '@restate-preflight/engine'
 import { findRuleRow, ruleTable, type RuleTerms } from '@restate-preflight/engine/parts'
 
-export const customChecksIn = (plugins: readonly Plugin[]): readonly Check[] =>
+export const listCustomChecks = (plugins: readonly Plugin[]): readonly Check[] =>
   plugins.filter(({ name }) => !isBuiltin(name)).flatMap(({ checks }) => checks)
 
 /** Whether the profile selects the checks, and extends a gate or lets the fix of a service through as a gate does. */
@@ -23,7 +23,7 @@ export const requireCustomChecks = (
   const { enforceCustomChecks = 'all' } = config
   if (enforceCustomChecks !== 'all') return settings.checks
   const checks = { ...settings.checks }
-  for (const { id, required = true } of customChecksIn(plugins)) {
+  for (const { id, required = true } of listCustomChecks(plugins)) {
     const setting = checks[id] ?? { enabled: true, options: {} }
     checks[id] = { ...setting, required: setting.required ?? required }
   }

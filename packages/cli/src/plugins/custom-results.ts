@@ -3,7 +3,7 @@ import { type Check, counted } from '@restate-preflight/core'
 import { isCounted } from '@restate-preflight/core/host'
 import type { PlannedCheck, Report } from '@restate-preflight/engine'
 import { findRuleRow, listReleasedServices, ruleTable } from '@restate-preflight/engine/parts'
-import { customChecksIn } from './custom-plugins.ts'
+import { listCustomChecks } from './custom-plugins.ts'
 import type { Prepared } from './prepare.ts'
 import { reviewReleasedServices } from './released-services.ts'
 import { findWaysOut } from './ways-out.ts'
@@ -28,7 +28,7 @@ export const describeCustomChecks = (
   settings: Settings,
   { isSaved = false, registered }: Origin = {},
 ): Report => {
-  const all = customChecksIn(plugins)
+  const all = listCustomChecks(plugins)
   if (all.length === 0) return report
   const ran = all.filter(({ id }) =>
     report.checks.some((one) => one.id === id && one.targets.judged > 0),

@@ -23,7 +23,7 @@ import { refuseIdleServiceFlag } from './released-services.ts'
 import { strayErrors } from './stray-errors.ts'
 import {
   applyRuleTable,
-  customChecksIn,
+  listCustomChecks,
   enforcesCustomChecks,
   requireCustomChecks,
   selectCustomChecks,
@@ -70,7 +70,7 @@ export const prepare = async (
   const checks = requireCustomChecks(settings, plugins, loaded.config)
   const select =
     enforcesCustomChecks(loaded.config) && !forStep ? selectCustomChecks(settings, plugins) : settings.select
-  const enforced = enforcesCustomChecks(loaded.config) ? customChecksIn(plugins) : []
+  const enforced = enforcesCustomChecks(loaded.config) ? listCustomChecks(plugins) : []
   const watched = forServe ? plugins.flatMap((plugin) => plugin.checks.filter((one) => one.runsInServe)) : []
   try {
     const plan = planChecks(plugins, {
@@ -89,7 +89,7 @@ export const prepare = async (
       forStep,
       read,
     })
-    const custom = new Set(customChecksIn(plugins))
+    const custom = new Set(listCustomChecks(plugins))
     const planned = plan.planned.map((one): PlannedCheck => {
       if (!custom.has(one.check)) return one
       return {

@@ -10,7 +10,7 @@ import {
   printable,
 } from '@restate-preflight/reporters/formats'
 import { checkPage } from '../help/check-page.ts'
-import { formatCommandError, exitCodeFor } from '../running/errors.ts'
+import { formatCommandError, chooseErrorExitCode } from '../running/errors.ts'
 import type { OutputFlags } from '../flags/flags.ts'
 import { writeOutput, type Output } from '../output/outputs.ts'
 import { standardStreams, type StreamTraits } from '../output/streams.ts'
@@ -104,7 +104,7 @@ const writeEach = async <Format extends string>(
 /** Reports the formats that could not be written. This only changes the exit code if it would be 0. */
 export const sayUnwritten = (failures: readonly unknown[], stderr: StreamTraits): void => {
   for (const failure of failures) {
-    process.exitCode ||= exitCodeFor(failure)
+    process.exitCode ||= chooseErrorExitCode(failure)
     process.stderr.write(formatCommandError(failure, [], stderr))
   }
 }

@@ -17,14 +17,14 @@ import {
 import { exitCodes } from '@restate-preflight/engine'
 import { withUrlAdvice } from './misplaced-url.ts'
 import { findCommandName, StrayWordsError } from '../help/unknown-command.ts'
-import { clusterFlagsIn } from '../flags/cluster-flags.ts'
+import { pickClusterFlags } from '../flags/cluster-flags.ts'
 import { completeSteps } from '../advice/same-cluster.ts'
 import { fitLine } from '../output/fit-line.ts'
 import type { StreamTraits } from '../output/streams.ts'
 import { printable } from '@restate-preflight/reporters/formats'
 
 /** The exit code for an error of a command: 2 for usage errors, 70 for bugs. */
-export const exitCodeFor = (error: unknown): number => {
+export const chooseErrorExitCode = (error: unknown): number => {
   if (error instanceof Errors.ExitError) return error.oclif.exit ?? exitCodes.passed
   // Kubernetes could not be read.
   if (PreflightError.is(error) && error.code.startsWith(errorGroups.kubernetes)) return exitCodes.inconclusive
@@ -57,7 +57,7 @@ export const formatCommandError = (
     record.code === errorCodes.invalidUsage && record.actions === undefined
       ? [helpFor(argv, commandIds)]
       : actionsFor(record)
-  const steps = completeSteps(actions, { flags: clusterFlagsIn(argv) })
+  const steps = completeSteps(actions, { flags: pickClusterFlags(argv) })
   const title = isErrorCode(record.code) ? errorCatalogue[record.code].title : 'error'
   const lines = [
     `${paint('red', '✗')} ${paint('bold', `${record.code} ${title}`)}`,

@@ -12,7 +12,7 @@ import {
 import { onTestFinished, vi } from 'vitest'
 import { commands } from '../../src/commands.ts'
 import { findCommandName } from '../../src/help/unknown-command.ts'
-import { formatCommandError, exitCodeFor } from '../../src/running/errors.ts'
+import { formatCommandError, chooseErrorExitCode } from '../../src/running/errors.ts'
 import { temporaryFolder } from '../folder.ts'
 
 export interface Outcome {
@@ -81,7 +81,7 @@ export const run = async (line: string, onStderr?: () => void): Promise<Outcome>
     await new Command(words.slice(name.split(' ').length), config).run()
   } catch (error) {
     written.stderr += formatCommandError(error, [], { isTerminal: false, width: 100, color: false })
-    process.exitCode ||= exitCodeFor(error)
+    process.exitCode ||= chooseErrorExitCode(error)
   }
   const exitCode = Number(process.exitCode ?? 0)
   process.exitCode = undefined

@@ -93,7 +93,7 @@ export const jsonOf = (
     if (body === undefined) throw failure(errorCodes.notAdminApi, 'the response is not JSON')
     return body
   }
-  const message = refusalIn(text)
+  const message = readErrorBody(text)
   const reason = typeof message === 'string' ? `: ${errorText(hidden(message))}` : ''
   const fix = lacksMemory(reason)
     ? 'The query engine has too little memory. Increase `admin.query-engine.memory-size` on the admin nodes.'
@@ -110,7 +110,7 @@ export const lacksMemory = (message: string): boolean =>
   /resources exhausted|not enough memory/i.test(message)
 
 /** The message in the body of an error of the Admin API. */
-export const refusalIn = (text: string): string | undefined => {
+export const readErrorBody = (text: string): string | undefined => {
   const { message } = Object(parsed(text)) as { readonly message?: unknown }
   return typeof message === 'string' ? message : undefined
 }

@@ -28,7 +28,7 @@ export const withPositions = async (
     .sort((a, b) => a.turn - b.turn)
     .flatMap(({ example }) => example ?? [])
   try {
-    const positions = await positionsOf(ids.slice(0, maxExamples), query, version)
+    const positions = await readCallPositions(ids.slice(0, maxExamples), query, version)
     return groups.map((group) => {
       const position = positions.get(group.example ?? '')
       return position === undefined ? group : { ...group, position }
@@ -40,7 +40,7 @@ export const withPositions = async (
 }
 
 /** The positions of these calls. Those that have ended meanwhile are missing. */
-export const positionsOf = async (
+export const readCallPositions = async (
   ids: readonly string[],
   query: Query,
   version: string,

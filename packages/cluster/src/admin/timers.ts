@@ -1,6 +1,6 @@
 import { changedAgo, sqlText, thresholds } from '@restate-preflight/core/host'
 import type { CallGroup } from '@restate-preflight/core/model'
-import { positionsOf } from './positions.ts'
+import { readCallPositions } from './positions.ts'
 import type { Query } from './query-budget.ts'
 
 /** The most journals that a read looks up. */
@@ -23,7 +23,7 @@ export const readTimers = async (
   const startedMs = performance.now()
   const rows = await query<TimerRow>(timersQuery([...byId.keys()]))
   const waiting = rows.filter(({ pending_ms: ms }) => ms > 0)
-  const positions = await positionsOf(
+  const positions = await readCallPositions(
     waiting.map(({ id }) => id),
     query,
     version,

@@ -3,12 +3,12 @@ import { snapshotFormat, snapshotSchemaVersion } from '@restate-preflight/core/h
 import type { AllCollected } from '../collect/admin-readers.ts'
 import { putClusterFacts } from './cluster-facts.ts'
 import { factOfReply, unavailable } from '../transport/fact-of-reply.ts'
-import { membersOf } from '../collect/members.ts'
+import { mapContactsToNodes } from '../collect/members.ts'
 import { factsOfRoles, putNodeFacts, unlessOutOfReach } from './node-facts.ts'
 
 /** Builds the snapshot from the collected data. Pure. */
 export const assemble = (collected: AllCollected): Snapshot => {
-  const membership = membersOf(collected)
+  const membership = mapContactsToNodes(collected)
   const table: Record<string, Record<string, Fact<unknown>>> = {}
   const put = (fact: FactDefinition<unknown>, subject: string, value: Fact<unknown>) => {
     ;(table[fact.id] ??= {})[subject] = value

@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
 import type { LaterKey } from '@restate-preflight/core/model'
-import { membersOf } from './members.ts'
+import { mapContactsToNodes } from './members.ts'
 import { createLimiter } from '../transport/limiter.ts'
 import { createMeter } from '../transport/meter.ts'
 import type { Versioned } from './collected.ts'
@@ -114,7 +114,7 @@ export const collect = async (context: CollectContext): Promise<AllCollected> =>
   isOver = true
   changes.notify()
   await readNames(collection)
-  const membership = membersOf({
+  const membership = mapContactsToNodes({
     contacts: [...collection.contacts.values()],
     nodesConfiguration: store.nodesConfiguration,
   })

@@ -33,7 +33,9 @@ export interface SnapshotMembers {
  * to another cluster with its own node IDs, so their key is their address. A cluster that was found only because it reuses the
  * address of a registered node is ignored.
  */
-export const membersOf = (collected: Pick<Collected, 'contacts' | 'nodesConfiguration'>): SnapshotMembers => {
+export const mapContactsToNodes = (
+  collected: Pick<Collected, 'contacts' | 'nodesConfiguration'>,
+): SnapshotMembers => {
   const { contacts } = collected
   const sharing = ownContacts(contacts)
   const stored = storedConfiguration(collected, sharing)

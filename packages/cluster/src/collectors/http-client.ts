@@ -9,7 +9,7 @@ import {
   hasUnencodedPassword,
 } from '@restate-preflight/core/host'
 import { Agent, fetch, H2CClient, Pool } from 'undici'
-import { hasWarnings, jsonOf, mayLackRows, refusalIn } from '../admin/admin-client.ts'
+import { hasWarnings, jsonOf, mayLackRows, readErrorBody } from '../admin/admin-client.ts'
 import { openExchange } from '../http/exchange.ts'
 import { notePause, sitOutPause } from '../http/pauses.ts'
 import { jsonFitsInMemory, tooLargeForMemory } from '../memory.ts'
@@ -229,7 +229,7 @@ const throwIfRefused = (
   target: string,
   { status, text }: Pick<HttpReply, 'status' | 'text'>,
 ): void => {
-  const message = status === 400 || status === 500 ? refusalIn(text) : undefined
+  const message = status === 400 || status === 500 ? readErrorBody(text) : undefined
   if (message === undefined) return
   throw new PreflightError('RP5008', `the query of ${fact} failed: ${message}`, {
     target,

@@ -4,7 +4,7 @@ import { openAdminClient } from '../admin/admin-client.ts'
 import type { RawConnection } from '../admin/registry.ts'
 import { parseDeploymentAddress } from './candidate.ts'
 import { discoveredIn, type RawRegistered } from './contracts.ts'
-import { adminEndpointIn, type AdminOptions } from './with-deployment-facts.ts'
+import { findAdminEndpoint, type AdminOptions } from './with-deployment-facts.ts'
 
 /** Many endpoints cannot be reached from a pipeline, which must not delay it for long. */
 const timeoutMs = 3_000
@@ -20,7 +20,7 @@ export const readBothManifests = async (
   signal: AbortSignal,
 ): Promise<{ readonly registered: Manifest; readonly offered: Manifest } | null> => {
   try {
-    const admin = await adminEndpointIn(
+    const admin = await findAdminEndpoint(
       snapshot,
       valueOf(snapshot, facts.adminApi)?.address ?? '',
       options,

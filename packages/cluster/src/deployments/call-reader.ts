@@ -8,10 +8,10 @@ import { listChildren } from '../admin/child-calls.ts'
 import { readDeadlocks } from '../admin/deadlocks.ts'
 import { originsOf } from '../admin/error-origins.ts'
 import { listingQuery } from '../admin/listing-query.ts'
-import { positionsOf } from '../admin/positions.ts'
+import { readCallPositions } from '../admin/positions.ts'
 import type { Query } from '../admin/query-budget.ts'
 import { rowsOf } from '../admin/read-services.ts'
-import { adminEndpointIn, type AdminOptions } from './with-deployment-facts.ts'
+import { findAdminEndpoint, type AdminOptions } from './with-deployment-facts.ts'
 
 /** The number of calls whose journals one query reads. */
 const batchSize = 500
@@ -23,7 +23,7 @@ export const openCallReader = async (
   options: AdminOptions,
   signal: AbortSignal,
 ): Promise<CallReader> => {
-  const client = await openAdminClient(await adminEndpointIn(snapshot, address, options, signal))
+  const client = await openAdminClient(await findAdminEndpoint(snapshot, address, options, signal))
   const query: Query = (sql) => rowsOf(client, sql, signal, Infinity)
   const inBatches = async <T>(
     ids: readonly string[],
@@ -34,7 +34,7 @@ export const openCallReader = async (
       found.push(...(await read(ids.slice(from, from + batchSize), query, version)))
     return found
   }
-  const positions: CallReader['positions'] = async (ids) => new Map(await inBatches(ids, positionsOf))
+  const positions: CallReader['positions'] = async (ids) => new Map(await inBatches(ids, readCallPositions))
   const deadlockedIds = async (): Promise<ReadonlySet<string>> => {
     const found = await readDeadlocks(query, valueOf(snapshot, facts.services) ?? [], { isComplete: true })
     return new Set(found.flatMap(({ ids = [] }) => ids))

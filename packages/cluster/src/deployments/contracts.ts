@@ -39,7 +39,7 @@ export interface RawRegistered {
 }
 
 /** The services in the body of `GET /services`. Throws a TypeError for another body. */
-export const latestIn = (body: unknown): Registration['latest'] =>
+export const parseServiceList = (body: unknown): Registration['latest'] =>
   maskServices(
     (body as Pick<RawRegistered, 'services'>).services
       .map((raw) => ({ ...contractOf(raw), deployment: raw.deployment_id }))

@@ -11,7 +11,7 @@ export { predictOptions } from './planned-options.ts'
 export type { ManifestSource } from './registration.ts'
 export { throughTunnel } from './tunnel.ts'
 export {
-  adminEndpointIn,
+  findAdminEndpoint,
   type AdminOptions,
   type DeploymentReads,
   withDeploymentFacts,

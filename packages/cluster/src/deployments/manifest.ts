@@ -128,7 +128,7 @@ const contractOf = (service: z.infer<typeof serviceSchema>): ServiceContract => 
     kind,
     isPublic: service.ingressPrivate !== true,
     ...metadataOf(service),
-    ...codeOptionsIn(service),
+    ...readManifestOptions(service),
     times: timesOf({ ...service, workflowCompletionRetention: run?.workflowCompletionRetention }),
     retries: retriesOf(service.retryPolicyMaxAttempts, service.retryPolicyOnMaxAttempts),
     handlers: service.handlers
@@ -137,7 +137,7 @@ const contractOf = (service: z.infer<typeof serviceSchema>): ServiceContract => 
         kind: handlerKindOf(handler.ty ?? (kind === 'virtual-object' ? 'EXCLUSIVE' : 'SHARED')),
         isPublic: (handler.ingressPrivate ?? service.ingressPrivate) !== true,
         ...metadataOf(handler),
-        ...codeOptionsIn(handler),
+        ...readManifestOptions(handler),
         times: timesOf({ ...handler, workflowCompletionRetention: null }),
         retries: retriesOf(handler.retryPolicyMaxAttempts, handler.retryPolicyOnMaxAttempts),
         inputType: contentTypeOf(handler.input, '*/*'),
@@ -162,7 +162,7 @@ const contentTypeOf = (body: z.infer<typeof payload>, byDefault: string): string
 const bodySchemaOf = (body: z.infer<typeof payload>): Json =>
   typeof body?.contentType === 'string' ? schemaOf(body.jsonSchema) : null
 
-const codeOptionsIn = (own: z.infer<typeof options>): CodeOptions => {
+const readManifestOptions = (own: z.infer<typeof options>): CodeOptions => {
   const duration = (value: z.infer<typeof ms>) => (value == null ? null : `${value}ms`)
   return codeOptionsOf({
     documentation: own.documentation,

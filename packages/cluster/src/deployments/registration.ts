@@ -8,7 +8,7 @@ import type { AdminClient } from '../admin/admin-client.ts'
 import type { RawConnection } from '../admin/registry.ts'
 import type { AdminEndpoint } from '../options.ts'
 import type { Candidate } from './candidate.ts'
-import { latestIn } from './contracts.ts'
+import { parseServiceList } from './contracts.ts'
 import { dryRun } from './dry-run.ts'
 import { ignoredOptions, respelled } from './known-address.ts'
 import type { UncheckedManifest } from './manifest.ts'
@@ -37,7 +37,7 @@ export const readRegistration = async (admin: Admin, wanted: WantedRegistration)
     wanted.candidate === undefined
       ? { kind: 'not-tried', manifest: await manifestFrom(wanted.manifest, admin) }
       : await outcomeOf(admin, wanted.candidate, wanted.manifest)
-  return { outcome, latest: latestIn(await admin.client.get('/services', admin.signal)) }
+  return { outcome, latest: parseServiceList(await admin.client.get('/services', admin.signal)) }
 }
 
 const defaultTimeoutMs = 13_000

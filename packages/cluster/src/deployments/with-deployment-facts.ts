@@ -34,7 +34,7 @@ export const withDeploymentFacts = async (
   if (api.status === 'unavailable') return withFact(api)
   const askedAt = new Date().toISOString()
   try {
-    const endpoint = await adminEndpointIn(snapshot, api.value.address, options, signal)
+    const endpoint = await findAdminEndpoint(snapshot, api.value.address, options, signal)
     using client = await openAdminClient(endpoint)
     const value =
       wanted.fact === 'attempts'
@@ -48,7 +48,7 @@ export const withDeploymentFacts = async (
 }
 
 /** The Admin API in the options, or that of a node. If that was reached through a Unix socket, its URL does not name the socket. */
-export const adminEndpointIn = async (
+export const findAdminEndpoint = async (
   snapshot: Snapshot,
   url: string,
   options: AdminOptions,

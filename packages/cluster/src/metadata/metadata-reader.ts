@@ -9,7 +9,7 @@ import {
 import { factOf, type MetadataAt, type MetadataNode, type VersionCell } from '@restate-preflight/core/host'
 import { rpcs, toIdent, type VersionedValue } from '@restate-preflight/wire'
 import { assemble } from '../assemble/assemble.ts'
-import { membersOf, type SnapshotMember } from '../collect/members.ts'
+import { mapContactsToNodes, type SnapshotMember } from '../collect/members.ts'
 import type { AllCollected } from '../collect/admin-readers.ts'
 import type { Contact, Route } from '../collect/contact.ts'
 import { readCached } from '../collect/read-cached.ts'
@@ -69,7 +69,7 @@ export const readerOf = (
   collected: AllCollected,
   { signal, now }: { readonly signal: AbortSignal; readonly now: () => Date },
 ): MetadataReader => {
-  const { members, own, keyOf } = membersOf(collected)
+  const { members, own, keyOf } = mapContactsToNodes(collected)
   const meter = createMeter()
   const silence = silenceOf(collected)
   const call = { signal, meter }

@@ -4,7 +4,7 @@ import type { JournalRead, PinnedCall, Replayer } from '@restate-preflight/core/
 import { openAdminClient } from '../admin/admin-client.ts'
 import { rowsOf } from '../admin/read-services.ts'
 import type { Candidate } from '../deployments/candidate.ts'
-import { adminEndpointIn, type AdminOptions } from '../deployments/with-deployment-facts.ts'
+import { findAdminEndpoint, type AdminOptions } from '../deployments/with-deployment-facts.ts'
 import { openCopy } from './copy.ts'
 import { entriesIn, type EntryRow, withoutJournals } from './entries.ts'
 import { replayQueries } from './queries.ts'
@@ -43,7 +43,7 @@ export const openReplayer = async (
   signal: AbortSignal,
 ): Promise<OpenReplayer> => {
   const { address = '', version = '' } = valueOf(snapshot, facts.adminApi) ?? {}
-  const endpoint = await adminEndpointIn(snapshot, address, options, signal)
+  const endpoint = await findAdminEndpoint(snapshot, address, options, signal)
   const client = await openAdminClient(endpoint)
   const copy = openCopy({ ...candidate, ca: endpoint.tls?.ca }, options.rpcTimeoutMs ?? 13_000, signal)
   const rows = <Row>(sql: string) => rowsOf<Row>(client, sql, signal)

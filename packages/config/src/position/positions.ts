@@ -11,7 +11,7 @@ export interface Position {
  * Finds values in YAML or JSON. If a path does not exist, finds its longest existing part. In JSON, this is the position of the value; in
  * YAML, the line of its key.
  */
-export const positionsIn = (text: string): ((path: ConfigPath) => Position | null) => {
+export const locateValues = (text: string): ((path: ConfigPath) => Position | null) => {
   const lines = new LineCounter()
   const { contents } = parseDocument(text, { lineCounter: lines, uniqueKeys: false, prettyErrors: false })
   const isJson = /^\s*[{[]/.test(text)

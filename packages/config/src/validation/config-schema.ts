@@ -27,7 +27,7 @@ import { failOnUnknownWords, failOnWords, maxConcurrency } from '../parse-text.t
 import { looksLikeCron, scheduleWords } from '../schedules/schedules.ts'
 import type { Mistake } from '../mistake.ts'
 import { nameMistakes } from './names.ts'
-import { accepted, acceptedText, filledList, mistakesIn, settings, tableSchema } from './schema.ts'
+import { accepted, acceptedText, filledList, listSchemaMistakes, settings, tableSchema } from './schema.ts'
 import { isLabel, labelWords } from '../label.ts'
 import { serveNameMistakes } from './serve-names.ts'
 import { isNamespace, namespaceWords } from '../namespace.ts'
@@ -35,7 +35,7 @@ import { isNamespace, namespaceWords } from '../namespace.ts'
 /** All errors in a configuration. */
 export const configMistakes = (value: unknown): readonly Mistake[] => [
   ...(isRecord(value) ? [...nameMistakes(value), ...serveNameMistakes(value)] : []),
-  ...mistakesIn(config, value),
+  ...listSchemaMistakes(config, value),
 ]
 
 const text = acceptedText('a string', (value) => value.trim() !== '')

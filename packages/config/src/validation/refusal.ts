@@ -29,7 +29,7 @@ export interface ConfigPlace {
 export const maxListed = 10
 
 /** Combines all errors into one, with file, position, path and allowed values. Code RP1004. */
-export const refusalOf = async (
+export const combineMistakes = async (
   mistakes: readonly Mistake[],
   source: ConfigSource | null,
 ): Promise<PreflightError> => {
@@ -77,8 +77,8 @@ export const firstLines = (lines: readonly string[]): string => {
 /** The YAML parser is loaded only if there are errors. */
 const finderFor = async (source: ConfigSource | null): Promise<(path: ConfigPath) => Position | null> => {
   if (source === null || source.text === null) return () => null
-  const { positionsIn } = await import('../position/positions.ts')
-  const find = positionsIn(source.text)
+  const { locateValues } = await import('../position/positions.ts')
+  const find = locateValues(source.text)
   return (path) => find([...source.root, ...path])
 }
 

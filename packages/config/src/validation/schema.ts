@@ -5,9 +5,9 @@ import * as z from 'zod/mini'
 import { type Mistake, notOneOf, type ConfigPath, shown, suggestion } from '../mistake.ts'
 
 /** All errors in a value; empty if it matches the schema. */
-export const mistakesIn = (schema: z.ZodMiniType, value: unknown): readonly Mistake[] =>
+export const listSchemaMistakes = (schema: z.ZodMiniType, value: unknown): readonly Mistake[] =>
   (schema.safeParse(value, { error: reasonOf, reportInput: true }).error?.issues ?? []).flatMap((issue) =>
-    mistakesOf(issue, []),
+    describeIssue(issue, []),
   )
 
 /** A value that satisfies a predicate. `allowed` describes the valid values. */
@@ -69,7 +69,7 @@ const reasonOf = (issue: z.core.$ZodRawIssue): string | undefined => {
   return `${shown(issue.input)} is not ${typeWords[issue.expected] ?? `a ${issue.expected}`}`
 }
 
-const mistakesOf = (issue: z.core.$ZodIssue, parent: ConfigPath): readonly Mistake[] => {
+const describeIssue = (issue: z.core.$ZodIssue, parent: ConfigPath): readonly Mistake[] => {
   const path = [...parent, ...(issue.path as ConfigPath)]
   const name = path.at(-1)
   if (issue.input === undefined && typeof name === 'string')
@@ -77,7 +77,7 @@ const mistakesOf = (issue: z.core.$ZodIssue, parent: ConfigPath): readonly Mista
   const causes = causesOf(issue)
   return causes === undefined
     ? [{ path, reason: issue.message }]
-    : causes.flatMap((cause) => mistakesOf(cause, path))
+    : causes.flatMap((cause) => describeIssue(cause, path))
 }
 
 /** A union reports the errors of the alternative that has the type of the value, or else of its last one. */

@@ -3,7 +3,7 @@ import type { Severity, Target, TargetKind } from '@restate-preflight/core'
 import { dayMs, instantOf, isRecord, severities, type WaiverEntry } from '@restate-preflight/core/host'
 import * as z from 'zod/mini'
 import { type Mistake, shown, suggestion } from '../mistake.ts'
-import { accepted, acceptedText, filledList, mistakesIn, settings } from '../validation/schema.ts'
+import { accepted, acceptedText, filledList, listSchemaMistakes, settings } from '../validation/schema.ts'
 import { readInstant } from './instant.ts'
 import { laterMessagesOf } from './later-messages.ts'
 
@@ -65,7 +65,7 @@ const entry = settings<WaiverEntry>(
 
 /** All errors in an entry. */
 export const waiverMistakes = (value: unknown, context: WaiverContext): readonly Mistake[] => {
-  const mistakes = mistakesIn(entry, value)
+  const mistakes = listSchemaMistakes(entry, value)
   if (!isRecord(value)) return mistakes
   return [...mistakes, ...subjectMistakes(value, context), ...timeMistakes(value, context)]
 }

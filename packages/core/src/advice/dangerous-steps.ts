@@ -32,7 +32,7 @@ export interface Basis {
 
 /** Why dangerous steps must not be given; null if they may. Leave out `basis` for steps that follow from one read for certain. */
 export const cautionFor = (snapshot: Snapshot, basis?: Basis): Caution | null =>
-  cautionIn(snapshot) ?? (basis === undefined ? null : unconfirmed(basis))
+  findClusterCaution(snapshot) ?? (basis === undefined ? null : unconfirmed(basis))
 
 /** The steps without the dangerous ones. What to do instead takes the place of the first of them. */
 export const withoutDanger = (
@@ -48,7 +48,7 @@ export const withoutDanger = (
   return steps.flatMap((step, index) => (index === first ? caution.instead : isWithheld(step) ? [] : step))
 }
 
-const cautionIn = derived(
+const findClusterCaution = derived(
   (snapshot: Snapshot): Caution | null =>
     logsSplit(snapshot) ?? replicasDisagree(snapshot) ?? notSteady(snapshot),
 )

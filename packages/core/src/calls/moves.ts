@@ -50,7 +50,7 @@ export const stepsToMove = (
   calls: CallSelection | ListedCalls,
   to = 'latest',
 ): readonly ActionDraft[] => [
-  ...sequenceFor(`${noteOnChangedSteps} ${purpose}`, calls, to),
+  ...planMoveOfAll(`${noteOnChangedSteps} ${purpose}`, calls, to),
   ...('places' in calls ? stepForRest(calls) : []),
 ]
 
@@ -93,7 +93,7 @@ export const optionalMoves = (all: readonly CallsToMove[]): readonly ActionDraft
   const withoutSteps = all.flatMap(({ calls, haveSteps = false }) => {
     const move = moveOf(calls, 'without-steps')
     if (haveSteps || move.toPause.statuses?.length === 0) return []
-    return sequenceOf(
+    return listMoveSteps(
       'Move only the calls that have taken no step, and are not running, to the latest deployment',
       move,
       'latest',
@@ -102,7 +102,7 @@ export const optionalMoves = (all: readonly CallsToMove[]): readonly ActionDraft
   const withSteps = all.flatMap(({ named, calls, selection = calls }) => {
     const them = 'ids' in selection && selection.ids.length === 1 ? 'it' : 'them'
     const purpose = `If the latest deployment keeps the steps of ${named}, move ${them} there`
-    return sequenceFor(purpose, selection, 'latest')
+    return planMoveOfAll(purpose, selection, 'latest')
   })
   const rest = all.flatMap(({ calls }) => stepForRest(calls))
   return [{ text: noteOnChangedSteps }, ...withoutSteps, ...withSteps, ...rest].map((step) => ({
@@ -112,7 +112,7 @@ export const optionalMoves = (all: readonly CallsToMove[]): readonly ActionDraft
 }
 
 /** The move of all these calls. */
-const sequenceFor = (
+const planMoveOfAll = (
   purpose: string,
   calls: CallSelection | ListedCalls,
   to: string,
@@ -120,7 +120,7 @@ const sequenceFor = (
   const statuses = calls.statuses ?? [...invokedStatuses, 'paused']
   if (!statuses.some((status) => invokedStatuses.includes(status)))
     return [{ text: `${purpose}:`, command: changeCalls({ resumeOn: to }, calls) }]
-  if ('places' in calls) return sequenceOf(purpose, moveOf(calls, 'all'), to)
+  if ('places' in calls) return listMoveSteps(purpose, moveOf(calls, 'all'), to)
   const [list, move] = [listCalls(calls), { resumeOn: to }]
   return withTexts(
     purpose,
@@ -131,7 +131,7 @@ const sequenceFor = (
   )
 }
 
-const sequenceOf = (purpose: string, { toPause, toMove }: Move, to: string): readonly ActionDraft[] => {
+const listMoveSteps = (purpose: string, { toPause, toMove }: Move, to: string): readonly ActionDraft[] => {
   const statuses = toPause.statuses ?? [...invokedStatuses, 'paused']
   if (statuses.every((status) => status === 'paused'))
     return [{ text: `${purpose}:`, command: changeCalls({ resumeOn: to }, toPause) }]

@@ -28,19 +28,21 @@ export const groupForSentences = (template: string, all: readonly Data[]): Group
 /** The placeholders of a text in which findings differ. */
 export const listDiffering = (template: string, all: readonly Data[]): readonly string[] =>
   [...new Set(placeholdersIn(template))].filter(
-    (name) => new Set(all.map((data) => keyOf(data[name]))).size > 1,
+    (name) => new Set(all.map((data) => toComparableKey(data[name]))).size > 1,
   )
 
-export const textsOf = (value: MessageValue | undefined): readonly string[] =>
+export const toTexts = (value: MessageValue | undefined): readonly string[] =>
   value === undefined ? [] : typeof value === 'object' ? value : [String(value)]
 
 /** Lists with the same texts are equal, whatever their order. */
-export const keyOf = (value: MessageValue | undefined): string =>
-  textsOf(value).toSorted(compareText).join('\t')
+export const toComparableKey = (value: MessageValue | undefined): string =>
+  toTexts(value).toSorted(compareText).join('\t')
 
 /** Joins the groups that have the same values for these placeholders. */
 const mergeEqual = (groups: Groups, names: readonly string[]): Groups => {
   const describe = (group: readonly Data[]): string =>
-    names.map((name) => keyOf([...new Set(group.flatMap((data) => textsOf(data[name])))])).join('\n')
+    names
+      .map((name) => toComparableKey([...new Set(group.flatMap((data) => toTexts(data[name])))]))
+      .join('\n')
   return [...Map.groupBy(groups, describe).values()].map((same) => same.flat())
 }

@@ -80,17 +80,24 @@ export const placeholdersIn = (text: string): readonly string[] =>
   [...text.matchAll(placeholder)].map(([, name = '']) => name)
 
 /** All texts of a message, as templates. */
-export const textsIn = ({ summary, details = '', impact = '', fix = [] }: Message): readonly string[] => [
+export const listTemplates = ({
+  summary,
+  details = '',
+  impact = '',
+  fix = [],
+}: Message): readonly string[] => [
   summary,
   details,
   impact,
   ...fix.flatMap((step) =>
-    typeof step === 'string' ? [step] : [step.text, ...wordsIn(step.on), ...wordsIn(step.command)],
+    typeof step === 'string'
+      ? [step]
+      : [step.text, ...listCommandTemplates(step.on), ...listCommandTemplates(step.command)],
   ),
 ]
 
 /** The templates in a command. */
-export const wordsIn = (command: Command | string = ''): readonly string[] =>
+export const listCommandTemplates = (command: Command | string = ''): readonly string[] =>
   typeof command === 'string' ? [command] : command.args
 
 /** A text with the placeholders of a single target, for reference pages. */

@@ -9,9 +9,9 @@ import {
   type FindingText,
   type Message,
   type MessageValue,
-  wordsIn,
+  listCommandTemplates,
 } from './message.ts'
-import { type Data, groupForSentences, keyOf, listDiffering, textsOf } from './group-values.ts'
+import { type Data, groupForSentences, toComparableKey, listDiffering, toTexts } from './group-values.ts'
 import type { PodView } from '../model/pods.ts'
 import { type ServerStep, stepsInPods } from './pod-steps.ts'
 import { reported } from './reported.ts'
@@ -58,10 +58,10 @@ export const fillMessage = (
   const isText = summary === reported.summary
   const renderCases = (template: string): readonly string[] => {
     const groups = isText ? all.map((data) => [data]) : groupForSentences(template, all)
-    const texts = groups.map((group) => render(template, valuesIn(group, order)))
+    const texts = groups.map((group) => render(template, collectValues(group, order)))
     return order([...new Set(texts)].filter((text) => text !== ''))
   }
-  const values = valuesIn(all, order)
+  const values = collectValues(all, order)
   const renderStep = (step: ActionDraft): Action => {
     const [text, command] = [render(step.text, values), commandOf(step)]
     if (command === undefined) return toAction({ ...step, text })
@@ -134,7 +134,7 @@ const inOrderOfNodes = (all: readonly Data[], nameOf: NameOf): readonly Data[] |
 /** Returns the values of a placeholder without duplicates; undefined if it does not exist. */
 type Values = (name: string) => readonly string[] | undefined
 
-const valuesIn = (all: readonly Data[], order: Order): Values => {
+const collectValues = (all: readonly Data[], order: Order): Values => {
   const known = new Map<string, readonly string[] | undefined>()
   return (name) => {
     if (!known.has(name)) {
@@ -147,8 +147,8 @@ const valuesIn = (all: readonly Data[], order: Order): Values => {
 
 /** A single value keeps its order, several values are sorted. */
 const distinct = (values: readonly MessageValue[], order: Order): readonly string[] => {
-  const texts = [...new Set(values.flatMap(textsOf))]
-  return new Set(values.map(keyOf)).size === 1 ? texts : order(texts)
+  const texts = [...new Set(values.flatMap(toTexts))]
+  return new Set(values.map(toComparableKey)).size === 1 ? texts : order(texts)
 }
 
 const instant = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/
@@ -172,7 +172,11 @@ const fillText = (text: string, valuesOf: Values, nameOf: NameOf): string =>
  * a flag, they become a list of nodes, such as `N1,N2`, or a single range. `--log-id` is repeated for each range. If that is not possible, the
  * word is `<NODE>` instead.
  */
-const wordsFor = (name: string, values: readonly string[], flag: string | undefined): readonly string[] => {
+const spellValues = (
+  name: string,
+  values: readonly string[],
+  flag: string | undefined,
+): readonly string[] => {
   const isShort = values.length > 0 && values.length <= maxValues
   const parts = isShort && flag === undefined ? values : partsOf(values)
   if (parts.length > 1 && flag === '--log-id') return parts.flatMap((part) => [flag, part]).slice(1)
@@ -187,7 +191,7 @@ const fillArguments = ({ args, ...rest }: Command, valuesOf: Values): Command =>
     const flag = [argument.split('=')[0], args[index - 1]].find((word) => word?.startsWith('--'))
     const words = (found: string, name: string): readonly string[] => {
       const values = valuesOf(name)
-      return values === undefined ? [found] : wordsFor(name, values, flag)
+      return values === undefined ? [found] : spellValues(name, values, flag)
     }
     const [name] = placeholdersIn(argument)
     if (name !== undefined && argument === `--log-id={${name}}`)
@@ -205,7 +209,7 @@ const fillCommand = (text: string, valuesOf: Values): string =>
     if (values === undefined) return found
     const [flag] = /--\S+(?=[ =]$)/.exec(text.slice(0, offset)) ?? []
     const isQuoted = text.slice(0, offset).split("'").length % 2 === 0
-    return wordsFor(name, values, flag)
+    return spellValues(name, values, flag)
       .map((word) => (isQuoted ? word.replaceAll("'", quote) : harmless(word)))
       .join(' ')
   })
@@ -225,9 +229,10 @@ const withChoices = (
   filled: Command | string,
   valuesOf: Values,
 ): string => {
-  const choices = [...new Set(wordsIn(template).flatMap(placeholdersIn))].flatMap((name) => {
+  const choices = [...new Set(listCommandTemplates(template).flatMap(placeholdersIn))].flatMap((name) => {
     const values = valuesOf(name) ?? []
-    const isOpen = values.length > 1 && wordsIn(filled).some((word) => word.includes(choiceOf(name)))
+    const isOpen =
+      values.length > 1 && listCommandTemplates(filled).some((word) => word.includes(choiceOf(name)))
     return isOpen ? [`use each of ${listed(values)} as ${choiceOf(name)}`] : []
   })
   return choices.length === 0 ? text : `${text.replace(/:$/, '')} (${choices.join(', and ')}):`

@@ -1,8 +1,10 @@
 import type { NodeState, NodeStates } from '../model/state.ts'
 
 /** The keys of the nodes whose state meets a condition. */
-export const keysIn = (nodes: NodeStates, holds: (state: NodeState) => boolean): readonly string[] =>
-  [...nodes].filter(([, { state }]) => holds(state)).map(([key]) => key)
+export const listNodesByState = (
+  nodes: NodeStates,
+  holds: (state: NodeState) => boolean,
+): readonly string[] => [...nodes].filter(([, { state }]) => holds(state)).map(([key]) => key)
 
 /** Whether a node does not answer. */
 export const isSilent = (state: NodeState | undefined): boolean => state === 'unreachable' || state === 'hung'

@@ -11,7 +11,7 @@ import { nodeNames } from '../snapshot/node-names.ts'
 import { reported } from '../checks/reported.ts'
 import { factOf, type Snapshot } from '../snapshot/snapshot.ts'
 import { isStandardSchema } from '../checks/standard-schema.ts'
-import { mistakeIn } from './finding-mistake.ts'
+import { findFindingMistake } from './finding-mistake.ts'
 import type { EvaluationInput, Outcome } from './outcome.ts'
 import { fileThatCreated } from './place.ts'
 import { targetsOf } from './targets.ts'
@@ -92,7 +92,7 @@ export const contextFor = (
     return [deepFreeze(fact).value]
   }
   const report = (texts: Message, draft: Pick<FindingDraft, 'message' | 'data'>, details: FindingDetails) => {
-    const mistake = mistakeIn(texts, draft, details)
+    const mistake = findFindingMistake(texts, draft, details)
     if (mistake !== null) throw new TypeError(mistake)
     const {
       service,

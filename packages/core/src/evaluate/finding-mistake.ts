@@ -1,25 +1,25 @@
 import { serverTasks } from '../steps/action.ts'
 import type { FindingDetails, FindingDraft } from '../checks/check.ts'
 import { severities } from '../checks/finding.ts'
-import { placeholdersIn, textsIn, type Message } from '../checks/message.ts'
+import { placeholdersIn, listTemplates, type Message } from '../checks/message.ts'
 import { isRecord } from '../words/unknown-values.ts'
 
 /** Why a finding cannot be reported; null if it can. TypeScript reports most of these mistakes, but plugins run without a type check. */
-export const mistakeIn = (
+export const findFindingMistake = (
   texts: Message,
   { message, data }: Pick<FindingDraft, 'message' | 'data'>,
   details: FindingDetails,
 ): string | null => {
   if (!listOf(isStep)(texts.fix ?? []))
     return `the fix of the message "${message}" must be a list of steps, with commands as texts or { program, args }; valid tasks are ${serverTasks.join(', ')}`
-  const missing = textsIn(texts)
+  const missing = listTemplates(texts)
     .flatMap(placeholdersIn)
     .find((name) => data[name] === undefined)
   if (missing !== undefined) return `the message "${message}" has no value for {${missing}}`
   const unknown = Object.keys(details).find((name) => !Object.hasOwn(properties, name))
   if (unknown !== undefined)
     return `a finding has no property ${unknown}; use one of ${Object.keys(properties).join(', ')}`
-  const used = new Set(textsIn(texts).flatMap(placeholdersIn))
+  const used = new Set(listTemplates(texts).flatMap(placeholdersIn))
   // `service` is also a common value for placeholders, which not every message shows.
   const misplaced = Object.keys(data).find(
     (name) => name !== 'service' && Object.hasOwn(properties, name) && !used.has(name),

@@ -16,7 +16,7 @@ import { splitHotfix } from '../versions/lookup.ts'
 export type LiesInRange = (version: string, range: string) => boolean
 
 /** The outcome if a check does not apply to a target, or if its version or features are unknown; null if the check applies. */
-export const outsideOf = (
+export const findOutcomeOutsideScope = (
   check: Check,
   snapshot: Snapshot,
   target: Target,

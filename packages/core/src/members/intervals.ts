@@ -28,11 +28,11 @@ export const intervalsIn = (series: Series, timing: keyof NodeTimings): readonly
         return count > 0 && seconds >= 0 ? { from, count, seconds } : []
       })
 
-export const samplesIn = (intervals: readonly Timing[]): number =>
+export const countSamples = (intervals: readonly Timing[]): number =>
   intervals.reduce((sum, { count }) => sum + count, 0)
 
 /** The mean time, to a hundredth of a millisecond; null without samples. */
 export const meanMs = (intervals: readonly Timing[]): number | null => {
   const seconds = intervals.reduce((sum, own) => sum + own.seconds, 0)
-  return intervals.length === 0 ? null : Math.round((100_000 * seconds) / samplesIn(intervals)) / 100
+  return intervals.length === 0 ? null : Math.round((100_000 * seconds) / countSamples(intervals)) / 100
 }

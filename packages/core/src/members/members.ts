@@ -6,7 +6,7 @@
 import { derived } from '../facts/derived.ts'
 import type { Member, MemberRead, Slowness } from '../model/index.ts'
 import { settlingSeconds } from '../model/state.ts'
-import { intervalsIn, meanMs, samplesIn, readNodeSeries } from './intervals.ts'
+import { intervalsIn, meanMs, countSamples, readNodeSeries } from './intervals.ts'
 import {
   isMeasured,
   judgeDisks,
@@ -118,4 +118,4 @@ const mayHang = ({ now, series }: ReadNode, nodes: readonly ReadNode[]): boolean
   now.fsync !== null &&
   series[0]?.storesAllLogs === true &&
   intervalsIn(series, 'fsync').length === 0 &&
-  nodes.some((peer) => samplesIn(intervalsIn(peer.series, 'fsync')) >= limits.busyFsyncs)
+  nodes.some((peer) => countSamples(intervalsIn(peer.series, 'fsync')) >= limits.busyFsyncs)

@@ -8,7 +8,7 @@ import { type Members, membersOf } from './members.ts'
 import type { Fact } from '../facts/fact.ts'
 
 /** The members in a snapshot; none if their figures were not read. */
-export const membersIn = (snapshot: Snapshot): Members =>
+export const readStoreMembers = (snapshot: Snapshot): Members =>
   membersOf(valueOf(snapshot, facts.memberReads) ?? [])
 
 /** What a snapshot shows about elections. */
@@ -23,10 +23,10 @@ export const termReadingOf = (snapshot: Snapshot): TermReading => ({
 const readAtOf = (fact: Fact<unknown>): Instant => (fact.status === 'collected' ? fact.readAt : fact.gaveUpAt)
 
 /** What weakens the metadata store, as a clause: `the disk of n1 (N1) is slow`. Null if nothing was seen to. */
-export const weaknessIn = (snapshot: Snapshot): string | null => {
-  const { members, allSlow } = membersIn(snapshot)
+export const describeStoreWeakness = (snapshot: Snapshot): string | null => {
+  const { members, allSlow } = readStoreMembers(snapshot)
   const weak = members.find(({ state }) => state === 'stuck') ?? members.find(({ state }) => state === 'weak')
-  if (weak !== undefined) return weaknessOf(weak, nodeNames(snapshot.nodes)(weak.node))
+  if (weak !== undefined) return describeWeakMember(weak, nodeNames(snapshot.nodes)(weak.node))
   // A large value slows the reads of all nodes just as their network would.
   if (allSlow?.cause === 'network') return 'reads are slow on every node'
   if (allSlow !== null) return `the ${allSlow.cause} of every node is slow`
@@ -36,7 +36,7 @@ export const weaknessIn = (snapshot: Snapshot): string | null => {
   )
 }
 
-const weaknessOf = ({ slowness }: Member, name: string): string =>
+const describeWeakMember = ({ slowness }: Member, name: string): string =>
   slowness === null
     ? `the metadata server of ${name} is stuck`
     : `the ${slowness.cause} of ${name} ${slowness.stalls === undefined ? 'is slow' : 'has stalled'}`

@@ -6,7 +6,7 @@
 import { errorRecord } from '../error/index.ts'
 import { clusterSubject, type Fact, type FactDefinition } from '../facts/fact.ts'
 import { facts } from '../facts/facts.ts'
-import { keysOf } from './places.ts'
+import { listMetadataKeys } from './places.ts'
 import { valueOf, type CaptureNote, type Recording, type Snapshot } from '../snapshot/snapshot.ts'
 import { withFacts } from '../snapshot/with-facts.ts'
 
@@ -70,7 +70,7 @@ const subjectsOf = ({ per }: FactDefinition<unknown>, snapshot: Snapshot): reado
     case 'partition':
       return (table?.partitions ?? []).map(({ id }) => String(id))
     case 'metadata-key':
-      return keysOf(table)
+      return listMetadataKeys(table)
   }
 }
 

@@ -27,7 +27,7 @@ export const laterKeys = ['schema_registry', 'rule_book'] as const satisfies rea
 export const wellKnownKeys = [...metadataKeys, ...laterKeys] as const
 
 /** All keys of a cluster with this partition table. The store itself cannot list them. */
-export const keysOf = (table: PartitionTable | undefined): readonly string[] => [
+export const listMetadataKeys = (table: PartitionTable | undefined): readonly string[] => [
   ...wellKnownKeys,
   ...(table?.partitions ?? []).map(({ id }) => epochKey(id)),
 ]

@@ -11,7 +11,7 @@ import { handlerOutages } from './handlers.ts'
 import { missingIngress, refusals, unansweredProbes } from './ingress.ts'
 import { stalledPartitions, unreachedLogs } from './partitions.ts'
 import { cutOffFromThemselves } from '../cluster/own-address.ts'
-import { weaknessIn } from '../members/weakness.ts'
+import { describeStoreWeakness } from '../members/weakness.ts'
 
 /**
  * What does not work for callers. This is the only place that decides it: states, reports, `wait`, `can-i`, `plan` and alerts filter this
@@ -39,7 +39,9 @@ export const outagesIn = (
 
 /** Weak nodes delay the calls of any code, so a delay is then no evidence against a release. */
 const withoutFalseBlame = (outage: HandlerOutage, snapshot: Snapshot): HandlerOutage =>
-  outage.because === 'unmoved' && weaknessIn(snapshot) !== null ? { ...outage, release: null } : outage
+  outage.because === 'unmoved' && describeStoreWeakness(snapshot) !== null
+    ? { ...outage, release: null }
+    : outage
 
 /** The problem of a store that answers, but no longer has nodes_config. */
 export const storeIsEmpty = 'the metadata store has lost its data'

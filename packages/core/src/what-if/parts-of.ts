@@ -19,7 +19,7 @@ import { nodeNames } from '../snapshot/node-names.ts'
 import { factOf, type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
 import type { NameOf } from '../words/words.ts'
 import type { NodeReports } from './readiness.ts'
-import { membersIn } from '../members/weakness.ts'
+import { readStoreMembers } from '../members/weakness.ts'
 
 /** The facts that the effect of stopping nodes depends on. */
 export interface ClusterParts extends NodeReports {
@@ -68,7 +68,7 @@ export const partsOf = (
     identOf: (node) => brokenReadOf(snapshot, node) ?? factOf(snapshot, facts.ident, node),
     metricsOf: (node) => factOf(snapshot, facts.metrics, node),
     settings: valuesOf(snapshot, facts.settings),
-    members: membersIn(snapshot).members,
+    members: readStoreMembers(snapshot).members,
     disputes: disputesIn(snapshot),
     nameOf: nodeNames(snapshot.nodes),
     lifecycle,

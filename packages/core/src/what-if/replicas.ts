@@ -23,7 +23,7 @@ export const replicaReadiness = (
   seen: KnownReplicas,
 ): ReadonlyMap<number, Readiness> => {
   const { configuration, views, workers } = seen
-  const replicas = replicasOf(partition, views)
+  const replicas = listViewedReplicas(partition, views)
   const backlogs = replicas.map(({ replica }) => backlogOf(replica) ?? 0n)
   const least = backlogs.reduce((a, b) => (a < b ? a : b), backlogs[0] ?? 0n)
   const readinessOn = (id: number): Readiness => {
@@ -51,7 +51,7 @@ export const replicaReadiness = (
 
 /** The last record that any replica has applied, or the replica on this node. */
 export const lastLsnOf = (partition: number, views: KnownReplicas['views'], id?: number): bigint =>
-  replicasOf(partition, views)
+  listViewedReplicas(partition, views)
     .filter(({ node }) => id === undefined || node.id === id)
     .reduce((last, { replica }) => {
       const applied = BigInt(replica.lastAppliedLsn ?? 0)
@@ -71,11 +71,11 @@ const keepsUp = (
   const lag = lastLsnOf(partition, views) - applied
   if (lag > maxBacklog) return false
   if (lag === 0n || isBeforeStep !== true) return true
-  if (earlierViews === undefined || replicasOf(partition, earlierViews).length === 0) return false
+  if (earlierViews === undefined || listViewedReplicas(partition, earlierViews).length === 0) return false
   return applied > lastLsnOf(partition, earlierViews, id) && applied >= lastLsnOf(partition, earlierViews)
 }
 
-const replicasOf = (partition: number, views: ReadonlyMap<string, ClusterStateView>) =>
+const listViewedReplicas = (partition: number, views: ReadonlyMap<string, ClusterStateView>) =>
   [...views.values()].flatMap((view) => replicasIn(view, partition))
 
 /** Number of records. A replica that is this far behind another one needs much longer than usual before it can lead. */

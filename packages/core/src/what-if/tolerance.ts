@@ -35,7 +35,7 @@ export const toleranceOf = (
   const able = working(components)
   const tolerances = subsystems.flatMap((subsystem) => {
     const own = able.filter((component) => component.subsystem === subsystem)
-    return own.length === 0 ? [] : [toleranceIn(subsystem, own, running, broken)]
+    return own.length === 0 ? [] : [findSubsystemTolerance(subsystem, own, running, broken)]
   })
   const survives = Math.min(running.length, ...tolerances.map((tolerance) => tolerance.survives))
   return {
@@ -55,7 +55,7 @@ export const runningNodes = (components: readonly Component[]): readonly number[
     ),
   ].sort((a, b) => a - b)
 
-const toleranceIn = (
+const findSubsystemTolerance = (
   subsystem: Subsystem,
   components: readonly Component[],
   running: readonly number[],

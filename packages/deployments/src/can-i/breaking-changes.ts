@@ -5,7 +5,7 @@ import { assumptionText, inputChange, outputChange } from './bodies.ts'
 import { handlerPairs, type Pair } from './changes.ts'
 import type { Consequence } from './ruling.ts'
 import type { SchemaChange } from './schemas/compare.ts'
-import { builtInMs, timeText, wordsOf } from './settings.ts'
+import { builtInMs, timeText, spellSetting } from './settings.ts'
 import type { Use } from './uses.ts'
 
 /** A change that breaks calls, if there are any of the kinds that it affects. */
@@ -224,8 +224,8 @@ const shortening = (target: string, { setting, fromMs, toMs }: ReturnType<typeof
   ({
     consequence: `${setting}:${target}`,
     targets: [target],
-    change: `the ${wordsOf(setting)} of ${target} changes from ${timeText(fromMs)} to ${timeText(toMs)}`,
-    step: `Set the ${wordsOf(setting)} of ${target} to ${timeText(fromMs)} in its code.`,
+    change: `the ${spellSetting(setting)} of ${target} changes from ${timeText(fromMs)} to ${timeText(toMs)}`,
+    step: `Set the ${spellSetting(setting)} of ${target} to ${timeText(fromMs)} in its code.`,
   }) as const
 
 const shorterRetention: HandlerChanges = (handler) => {

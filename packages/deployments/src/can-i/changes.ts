@@ -8,7 +8,7 @@ import {
 } from '@restate-preflight/core/host'
 import { shortList } from '@restate-preflight/engine/parts'
 import { assumptionText, inputChange, outputChange } from './bodies.ts'
-import { serviceSettingNotes, timeText, wordsOf } from './settings.ts'
+import { serviceSettingNotes, timeText, spellSetting } from './settings.ts'
 
 /** Two revisions of a service or a handler. One of them is missing if it is added or removed. */
 export interface Pair<T> {
@@ -139,6 +139,6 @@ const optionNotes = (
     // Restate shows 0 for all handlers of an endpoint without streaming.
     if (from === to || (setting === 'inactivity-timeout' && (from === 0 || to === 0))) return []
     const text = (ms: number | undefined) => (ms === undefined ? 'that of its service' : timeText(ms))
-    return `The ${wordsOf(setting)} of ${target} changes from ${text(from)} to ${text(to)}.`
+    return `The ${spellSetting(setting)} of ${target} changes from ${text(from)} to ${text(to)}.`
   }),
 ]

@@ -17,7 +17,7 @@ import {
 import type { PlannedCheck, Waiver } from '@restate-preflight/engine'
 import {
   coverOf,
-  draftsIn,
+  listFoundDrafts,
   findResultWaiver,
   holdingIn,
   type JudgedPlan,
@@ -135,7 +135,7 @@ export const refusalsOfStep =
     custom.refusals.filter((one) => one.answer === answer)
 
 const foundIn = (judged: readonly JudgedPlan[], { nodes }: Snapshot): readonly Found[] =>
-  draftsIn(judged).map(({ planned, draft }) => ({
+  listFoundDrafts(judged).map(({ planned, draft }) => ({
     check: planned.check.id,
     draft,
     text: renderMessage(draft.texts, [draft.data], nodeNames(nodes)),

@@ -42,7 +42,7 @@ export const lostSettings = ({ before, after }: Revisions, sdk: Sdk): readonly O
             details: risksOf(change),
             consequence: `${change.setting}:${before.name}`,
             steps: [
-              `Set the ${wordsOf(change.setting)} of ${before.name} to ${timeText(change.beforeMs)} in its code.`,
+              `Set the ${spellSetting(change.setting)} of ${before.name} to ${timeText(change.beforeMs)} in its code.`,
             ],
           })),
       ]
@@ -111,9 +111,9 @@ const changeText = (service: string, { setting, beforeMs, afterMs }: TimeChange,
     afterMs === undefined
       ? `the default of the server (${timeText(builtInMs[setting])}, unless it is configured)`
       : timeText(afterMs)
-  return `the ${wordsOf(setting)} of ${service} ${verb} change from ${timeText(beforeMs)} to ${after}`
+  return `the ${spellSetting(setting)} of ${service} ${verb} change from ${timeText(beforeMs)} to ${after}`
 }
 
-export const wordsOf = (setting: TimeSetting): string => setting.replaceAll('-', ' ')
+export const spellSetting = (setting: TimeSetting): string => setting.replaceAll('-', ' ')
 
 export const timeText = (ms: number): string => (ms > 0 && ms < 1_000 ? `${ms} ms` : elapsed(ms))

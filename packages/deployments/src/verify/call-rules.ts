@@ -1,6 +1,6 @@
 /** The rules about the calls of a release. `judge-release.ts` has their order. */
 import { agree, counted, preflight } from '@restate-preflight/core'
-import { weaknessIn } from '@restate-preflight/core/host'
+import { describeStoreWeakness } from '@restate-preflight/core/host'
 import type { ReleaseEvidence, ReleaseRule } from './evidence.ts'
 import { doesNotWork, doesWorse, listHandlerNames } from './release-words.ts'
 import { overlapCallsOf } from './rollout.ts'
@@ -24,7 +24,7 @@ export const nodeIsWeak: ReleaseRule = (evidence) => {
   const areDelayed = broken.every(({ trouble }) =>
     trouble?.groups.every(({ error, state }) => error === undefined && state !== 'behind-failure'),
   )
-  const weakness = broken.length > 0 && areDelayed ? weaknessIn(snapshot) : null
+  const weakness = broken.length > 0 && areDelayed ? describeStoreWeakness(snapshot) : null
   if (weakness === null) return undefined
   return {
     ...inconclusive(evidence, 'undecided', `calls to ${listHandlerNames(broken)} are late, but ${weakness}`),

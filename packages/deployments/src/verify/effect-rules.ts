@@ -9,7 +9,7 @@ import {
   thresholds,
 } from '@restate-preflight/core/host'
 import type { ReleaseRule } from './evidence.ts'
-import { namesOf } from './release-words.ts'
+import { nameReleaseAndBaseline } from './release-words.ts'
 import { failed, inconclusive } from './rulings.ts'
 
 /** A handler can catch the failure of a step, and succeed. */
@@ -62,7 +62,7 @@ export const calledServiceFails: ReleaseRule = (evidence) => {
   )
   if (harmed === undefined) return undefined
   const { verdict, groups } = harmed
-  const because = `calls to ${handlerKey(verdict)} do worse since ${namesOf(release).subject} makes them`
+  const because = `calls to ${handlerKey(verdict)} do worse since ${nameReleaseAndBaseline(release).subject} makes them`
   return {
     result: 'inconclusive',
     rule: 'harms-service',

@@ -53,7 +53,7 @@ export interface InterimResult extends Pick<VerifyReport, 'result' | 'rule' | 'b
 export type ReleaseRule = (evidence: ReleaseEvidence) => InterimResult | undefined
 
 /** Judges each handler of the release. */
-export const evidenceOf = (
+export const judgeReleaseHandlers = (
   snapshot: Snapshot,
   release: ServiceRelease,
   watch: VerifyProgress,

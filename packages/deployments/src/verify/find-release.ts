@@ -13,7 +13,7 @@ import {
 } from '@restate-preflight/engine/parts'
 import { type AwaitedRollout, awaitedRollout } from './awaited-rollout.ts'
 import { type ReleaseResult, unreadResult, unregisteredResult } from './judge-release.ts'
-import { releaseOf, type ServiceRelease } from './release.ts'
+import { buildRelease, type ServiceRelease } from './release.ts'
 
 /** Which release to verify. */
 export interface ReleaseQuestion {
@@ -61,14 +61,14 @@ export const findingRelease = (
         const { snapshot } = read
         const { first = snapshot, initial: earlier = snapshot } = previous?.result ?? {}
         const initial = valueOf(earlier, facts.deployments) === undefined ? snapshot : earlier
-        return done({ first, initial, last: snapshot, found: releaseIn(snapshot, initial, question) })
+        return done({ first, initial, last: snapshot, found: searchRelease(snapshot, initial, question) })
       },
     isDone: (search) => 'deployment' in search.found || isRefused(search, question),
     untilMs: startedMs + (question.waitMs ?? 0),
     progressOf: ({ found }, { leftMs }) => ({ because: 'because' in found ? whyWaiting(found) : '', leftMs }),
   })
 
-const releaseIn = (snapshot: Snapshot, initial: Snapshot, question: ReleaseQuestion): Search['found'] => {
+const searchRelease = (snapshot: Snapshot, initial: Snapshot, question: ReleaseQuestion): Search['found'] => {
   const { deployment: word, since, waitMs } = question
   const registry = factOf(snapshot, facts.deployments)
   if (registry.status === 'unavailable') {
@@ -79,7 +79,7 @@ const releaseIn = (snapshot: Snapshot, initial: Snapshot, question: ReleaseQuest
   const deployment = findNamedDeployment(all, word)
   if (waitMs === undefined) {
     if (deployment === undefined) throw notFound(all, word)
-    return releaseOf(all, deployment, since)
+    return buildRelease(all, deployment, since)
   }
   const isNew = ({ id, createdAt }: Deployment): boolean =>
     since === undefined
@@ -87,7 +87,7 @@ const releaseIn = (snapshot: Snapshot, initial: Snapshot, question: ReleaseQuest
         true
       : Date.parse(createdAt) >= Date.parse(since)
   return deployment !== undefined && isNew(deployment)
-    ? releaseOf(all, deployment, since)
+    ? buildRelease(all, deployment, since)
     : unregisteredResult(word, since, rolloutIn(snapshot, word))
 }
 

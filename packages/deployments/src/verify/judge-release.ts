@@ -16,7 +16,7 @@ import {
 } from './call-rules.ts'
 import { calledServiceFails, stepFails } from './effect-rules.ts'
 import {
-  evidenceOf,
+  judgeReleaseHandlers,
   type ReleaseEvidence,
   type ReleaseRule,
   type InterimResult,
@@ -121,8 +121,8 @@ export const judgeRelease = (
     const read = factOf(snapshot, fact)
     return read.status === 'unavailable' ? read.error : []
   })
-  if (error !== undefined) return withoutCalls(evidenceOf(readable, release, watch), error)
-  const evidence = evidenceOf(snapshot, release, watch)
+  if (error !== undefined) return withoutCalls(judgeReleaseHandlers(readable, release, watch), error)
+  const evidence = judgeReleaseHandlers(snapshot, release, watch)
   const ruling = rules.reduce<InterimResult | undefined>((found, rule) => found ?? rule(evidence), undefined)
   return resultOf(ruling ?? passed(evidence), evidence)
 }

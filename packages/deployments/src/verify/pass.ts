@@ -14,7 +14,7 @@ import {
 import { handlerNames } from '../calls-text.ts'
 import type { ReleaseEvidence, ReleaseRule, InterimResult } from './evidence.ts'
 import { awaitedByPass } from './patience.ts'
-import { namesOf } from './release-words.ts'
+import { nameReleaseAndBaseline } from './release-words.ts'
 import { rolloutNotes, staleAgeOf } from './rollout.ts'
 import { describeUsualWaits } from './wait-rules.ts'
 
@@ -40,7 +40,7 @@ export const wasSuperseded: ReleaseRule = ({ wasSuperseded, release }) => {
 /** The ruling if no rule objects. */
 export const passed = (evidence: ReleaseEvidence): InterimResult => {
   const { snapshot, release, verdicts, aloneSeconds, provenCalls, smoke } = evidence
-  const { subject } = namesOf(release, evidence.handlers)
+  const { subject } = nameReleaseAndBaseline(release, evidence.handlers)
   const staleAge = staleAgeOf(snapshot, release)
   const named = staleAge === null ? subject : `${subject.replace(/,$/, '')}, registered ${staleAge} ago,`
   const removable = release.previous.filter((old) =>
@@ -83,7 +83,7 @@ export const passed = (evidence: ReleaseEvidence): InterimResult => {
 const claimOf = ({ smoke, handlers, release }: ReleaseEvidence): readonly [rule: string, claim: string] => {
   if (smoke !== undefined) return ['smoke-test-passed', 'passed the smoke test']
   return handlers.some(({ before, after }) => (before?.calls ?? 0) > 0 && after.calls > 0)
-    ? ['no-worse', `fails no more than ${namesOf(release).earlier}`]
+    ? ['no-worse', `fails no more than ${nameReleaseAndBaseline(release).earlier}`]
     : ['works', 'works']
 }
 

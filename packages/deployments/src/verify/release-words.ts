@@ -30,7 +30,7 @@ export const doesNotWork = (failing: readonly VerifiedHandler[]): string => {
 }
 
 /** The release and its baseline, as a sentence names them. */
-export const namesOf = (
+export const nameReleaseAndBaseline = (
   { deployment, since, services: [only, ...others] }: ServiceRelease,
   handlers: readonly VerifiedHandler[] = [],
 ): { readonly subject: string; readonly earlier: string } => {

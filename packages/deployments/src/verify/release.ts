@@ -22,7 +22,7 @@ export interface ServiceOfRelease {
 }
 
 /** `all` is sorted by age. It can have a later registration of the same deployment, which belongs to the same release. */
-export const releaseOf = (
+export const buildRelease = (
   all: readonly Deployment[],
   deployment: Deployment,
   since?: Instant,

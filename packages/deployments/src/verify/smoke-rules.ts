@@ -3,7 +3,7 @@ import { agree, counted } from '@restate-preflight/core'
 import { countOf, type HandlerVerdict } from '@restate-preflight/core/host'
 import type { CallGroup } from '@restate-preflight/core/model'
 import type { ReleaseEvidence, ReleaseRule } from './evidence.ts'
-import { namesOf, listHandlerNames } from './release-words.ts'
+import { nameReleaseAndBaseline, listHandlerNames } from './release-words.ts'
 import { failed, inconclusive } from './rulings.ts'
 import { smokeGroupsOf } from './smoke-calls.ts'
 
@@ -12,12 +12,16 @@ export const smokeTestFailed: ReleaseRule = (evidence) => {
   if (smoke?.exitCode === undefined || smoke.exitCode === 0) return undefined
   const isUnreached = smoke.endedAt !== undefined && smokeCallsOf(evidence) === 0
   return {
-    ...failed('smoke-test-failed', `${namesOf(release, evidence.handlers).subject} failed the smoke test`, {
-      broken: verdicts.filter(({ trouble, doubt }) => (trouble ?? doubt) !== undefined),
-      hasWorked:
-        release.services.some(({ earlierRevision }) => earlierRevision > 0) &&
-        !evidence.handlers.some(({ before }) => before !== null && 2 * before.failed > before.calls),
-    }),
+    ...failed(
+      'smoke-test-failed',
+      `${nameReleaseAndBaseline(release, evidence.handlers).subject} failed the smoke test`,
+      {
+        broken: verdicts.filter(({ trouble, doubt }) => (trouble ?? doubt) !== undefined),
+        hasWorked:
+          release.services.some(({ earlierRevision }) => earlierRevision > 0) &&
+          !evidence.handlers.some(({ before }) => before !== null && 2 * before.failed > before.calls),
+      },
+    ),
     notes: [
       `${smoke.program} exited with ${smoke.exitCode}.`,
       ...(isUnreached ? ['No call to the new code was seen, so the cause may be in the test.'] : []),

@@ -4,7 +4,7 @@ import { durationText, type HandlerVerdict, isOpen, thresholds } from '@restate-
 import { errorIsNew, handlerIsBroken } from './call-rules.ts'
 import { stepFails } from './effect-rules.ts'
 import type { ReleaseEvidence, ReleaseRule } from './evidence.ts'
-import { namesOf } from './release-words.ts'
+import { nameReleaseAndBaseline } from './release-words.ts'
 import { isReturn } from './release.ts'
 import { registeredSecondsOf } from './rollout.ts'
 import { failed, inconclusive } from './rulings.ts'
@@ -18,7 +18,7 @@ export const deploymentIsDown: ReleaseRule = (evidence) => {
   const broken = verdicts.filter(({ trouble, doubt }) => (trouble ?? doubt) !== undefined)
   const ruling =
     handlerIsBroken(evidence) ??
-    failed('does-not-work', `${namesOf(release).subject} has not come up`, {
+    failed('does-not-work', `${nameReleaseAndBaseline(release).subject} has not come up`, {
       broken,
       hasWorked: broken.some(({ trouble }) => trouble?.beganWithRelease === true),
     })

@@ -8,7 +8,7 @@ import {
 } from '@restate-preflight/engine/parts'
 import type { VerifyProgress } from './find-release.ts'
 import { judgeRelease, type ReleaseResult, verifyFacts } from './judge-release.ts'
-import { isSuperseded, releaseOf, type ServiceRelease } from './release.ts'
+import { isSuperseded, buildRelease, type ServiceRelease } from './release.ts'
 import { serverTimeOf } from './rollout.ts'
 import type { SmokeState } from './smoke-calls.ts'
 
@@ -119,5 +119,5 @@ const aloneSecondsAt = ({ snapshot, startedMs }: TimedRead, { smoke, overlapEndM
 const asOf = (snapshot: Snapshot, release: ServiceRelease): ServiceRelease => {
   const { deployment, since } = release
   const all = valueOf(snapshot, facts.deployments) ?? []
-  return all.some(({ id }) => id === deployment.id) ? releaseOf(all, deployment, since) : release
+  return all.some(({ id }) => id === deployment.id) ? buildRelease(all, deployment, since) : release
 }

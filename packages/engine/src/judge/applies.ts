@@ -1,16 +1,16 @@
 import { type Check, facts, type Snapshot, type Target } from '@restate-preflight/core'
-import { outsideOf, type Outcome } from '@restate-preflight/core/host'
+import { findOutcomeOutsideScope, type Outcome } from '@restate-preflight/core/host'
 import { satisfies, validRange } from 'semver'
 
 /** Whether a text is a range of versions. */
 export const isVersionRange = (text: string): boolean => validRange(text) !== null
 
-/** The outcomes for targets that a check does not apply to; see `outsideOf`. */
-export const outsideFor = (check: Check, snapshot: Snapshot): ((target: Target) => Outcome | null) => {
+/** The outcomes for targets that a check does not apply to; see `findOutcomeOutsideScope`. */
+export const createScopeRule = (check: Check, snapshot: Snapshot): ((target: Target) => Outcome | null) => {
   if (lacksEarlierRun(check, snapshot))
     return () => ({ kind: 'skipped', reason: 'there is no earlier run to compare with' })
   return (target) =>
-    outsideOf(check, snapshot, target, (version, range) =>
+    findOutcomeOutsideScope(check, snapshot, target, (version, range) =>
       satisfies(version, range, { includePrerelease: true }),
     )
 }

@@ -7,7 +7,7 @@ import {
   type Target,
 } from '@restate-preflight/core'
 import { errorCodes, evaluateCheck, type Judgement, messageOf } from '@restate-preflight/core/host'
-import { outsideFor } from './applies.ts'
+import { createScopeRule } from './applies.ts'
 import { withholdPasses } from './stray-errors.ts'
 import { judgeWithBans } from './judge-for-bans.ts'
 import type { PlannedCheck } from '../select/plan.ts'
@@ -50,7 +50,7 @@ export const judgeSnapshot = (
     const started = performance.now()
     const { check, options, onRead } = planned
     const results = judgeWithBans(planned, snapshot, (seen) =>
-      evaluate(check, { snapshot: seen, lifecycle, options, outside: outsideFor(check, seen), onRead }),
+      evaluate(check, { snapshot: seen, lifecycle, options, outside: createScopeRule(check, seen), onRead }),
     )
     const judgements = withholdPasses(planned, results)
     return { planned, judgements, durationMs: Math.round((performance.now() - started) * 10) / 10 }
@@ -64,7 +64,7 @@ export const judgeSnapshot = (
 }
 
 /** Every finding in the results. */
-export const draftsIn = (judged: readonly JudgedPlan[]): readonly FoundDraft[] =>
+export const listFoundDrafts = (judged: readonly JudgedPlan[]): readonly FoundDraft[] =>
   judged.flatMap(({ planned, judgements }) =>
     judgements.flatMap(({ target, outcome }) =>
       outcome.kind === 'finding' ? outcome.drafts.map((draft) => ({ planned, target, draft })) : [],

@@ -33,7 +33,7 @@ import type { GatePolicy } from './verdict.ts'
 import type { WaiverSet } from '../waive/waiver.ts'
 import { holdingIn, waiversInUse } from './waivers-in-use.ts'
 import { askBeforeRestart, canFindBans, listNodesToRestart } from './ask-before-restart.ts'
-import { evidenceFor, findEvidence } from './evidence.ts'
+import { selectEvidence, findEvidence } from './evidence.ts'
 import { explanations } from './explanations.ts'
 import { compareFindings, findingsOf } from './findings.ts'
 import { concludeReport, type ReportDraft } from './conclude.ts'
@@ -42,7 +42,7 @@ import { summarizeRestarts } from './restart-rules.ts'
 import { impactOf } from './impact.ts'
 import { applicableCount, judgedCount, type JudgedCheck } from '../judge/judged-check.ts'
 import { type Examinations, examine, scopeOf } from './scope/scope.ts'
-import { outagesOf } from './outages/outages.ts'
+import { describeOutages } from './outages/outages.ts'
 import { waiveResult } from './waived-results.ts'
 import { waiversReport } from './waivers-report.ts'
 import {
@@ -143,7 +143,7 @@ export const draftReport = (input: ReportInput): ReportDraft => {
   const ofResults = new Set(checks.flatMap(({ waiver }) => waiver?.id ?? []))
   const adminUrl = valueOf(snapshot, facts.adminApi)?.address
   const seen = clusterReport(input, examined, advise, askBeforeRestart(restarted, snapshot, restarts))
-  const partitions = evidenceFor(judged, findEvidence(snapshot, lifecycle, seen.outages ?? []))
+  const partitions = selectEvidence(judged, findEvidence(snapshot, lifecycle, seen.outages ?? []))
   return {
     schemaVersion: reportSchemaVersion,
     tool: input.tool,
@@ -282,7 +282,7 @@ const clusterReport = (
     store: withStore === true ? metadataStoreOf(snapshot, advise) : null,
     partitions: partitionsOf(snapshot, lifecycle, stuck),
     logs: logsOf(snapshot, lifecycle),
-    tolerance: toleranceIn(snapshot, lifecycle),
+    tolerance: findKnownTolerance(snapshot, lifecycle),
     provisioning: state === 'unprovisioned' ? reviewProvisioning(snapshot) : null,
     nodes: snapshot.nodes.map((node): NodeReport => {
       const ident = factOf(snapshot, facts.ident, node.key)
@@ -304,11 +304,11 @@ const clusterReport = (
       }
     }),
   }
-  const outages = outagesOf(input, cluster)
+  const outages = describeOutages(input, cluster)
   return { ...cluster, impact: impactOf(input, cluster, outages, examined), outages }
 }
 
-const toleranceIn = (snapshot: Snapshot, lifecycle: Lifecycle): Tolerance | null => {
+const findKnownTolerance = (snapshot: Snapshot, lifecycle: Lifecycle): Tolerance | null => {
   const parts = partsOf(snapshot, lifecycle)
   if ('unread' in parts) return null
   const components = componentsOf(parts)

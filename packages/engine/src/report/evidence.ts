@@ -37,7 +37,7 @@ export const findEvidence = (
 }
 
 /** The evidence of a run with these checks. If they are all about services, only a query has examined what the user asked for. */
-export const evidenceFor = (
+export const selectEvidence = (
   checks: readonly JudgedCheck[],
   source: PartitionEvidence['source'],
 ): PartitionEvidence => {

@@ -14,7 +14,7 @@ import { failingPods, loopingNodes } from '@restate-preflight/core/helpers'
 import {
   capitalized,
   isWithoutNodes,
-  membersIn,
+  readStoreMembers,
   partsOf,
   podsIn,
   type Tolerance,
@@ -104,7 +104,7 @@ const nextFailure = ({ survives, subsystems }: Tolerance, observations: Observat
     return `Survives the loss of one pod, but stops if ${machine} fails.`
   }
   const { snapshot } = observations
-  const slow = membersIn(snapshot).members.filter(
+  const slow = readStoreMembers(snapshot).members.filter(
     ({ slowness, role }) => slowness !== null && (role !== 'client' || slowness.cause === 'disk'),
   )
   const names = list(slow.map(({ node }) => nodeNames(snapshot.nodes)(node)))

@@ -3,7 +3,7 @@ import type { Recording } from '@restate-preflight/core/host'
 import type { PlannedCheck } from '../select/plan.ts'
 
 /** All snapshots of a run are compared with the same earlier one. Its facts are saved once, and only those that checks asked for. */
-export const recordingOf = (
+export const buildRecording = (
   first: Recording,
   rereads: readonly Snapshot[],
   compared: ReadonlySet<string>,

@@ -8,7 +8,7 @@ import { drive } from '../drive/drive.ts'
 import { repeatAfterStrayError } from '../judge/stray-errors.ts'
 import type { PlannedCheck } from '../select/plan.ts'
 import { listChecksToRun, listFactsForAdvice, mayNeedRestart } from './ban-search.ts'
-import { notingPrevious, recordingOf } from './recording.ts'
+import { notingPrevious, buildRecording } from './recording.ts'
 import { type EndedRun, reportRun } from './report-run.ts'
 import type { RunInput, RunResult } from './run-types.ts'
 import { everyRunReads } from '../source.ts'
@@ -83,7 +83,7 @@ const decideReport = (input: RunInput): Decide<Attempt, RunProgress> => {
     const next = decide(timeline, now)
     if (next.kind === 'read') return { ...next, handOver: undefined }
     const ended = { found: next.result, timeline, now, comparingChecks: compared.checks }
-    const recording = recordingOf(next.result.first, next.result.rereads, compared.facts)
+    const recording = buildRecording(next.result.first, next.result.rereads, compared.facts)
     return done({ report: reportRun(input, ended), recording, ended })
   }
 }

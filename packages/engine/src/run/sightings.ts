@@ -1,7 +1,7 @@
 import { type Fact, facts, type FindingDraft, type Snapshot } from '@restate-preflight/core'
 import { errorKind, factOf } from '@restate-preflight/core/host'
 import { isSameFinding } from './confirm/same-finding.ts'
-import { draftsIn, type FoundDraft, type JudgedPlan } from '../judge/judge.ts'
+import { listFoundDrafts, type FoundDraft, type JudgedPlan } from '../judge/judge.ts'
 
 /** The findings of a snapshot, with the time since when each has existed without interruption, in milliseconds since the epoch. */
 export type Sightings = ReadonlyMap<FindingDraft, Sighting>
@@ -20,7 +20,7 @@ export const sightingsAfter = (
 ): Sightings => {
   const earlier = Map.groupBy(before ?? [], ([, { place }]) => place)
   return new Map(
-    draftsIn(judged).map(({ planned: { check }, target, draft }) => {
+    listFoundDrafts(judged).map(({ planned: { check }, target, draft }) => {
       const place = `${check.id} ${draft.message} ${target.kind} ${target.id}`
       const same = earlier.get(place)?.find(([was]) => isSameFinding(check, was, draft))
       return [draft, { place, sinceMs: same?.[1].sinceMs ?? Date.parse(endedAt) }]

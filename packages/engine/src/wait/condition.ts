@@ -59,7 +59,7 @@ export interface ConditionOutcome {
 export const conditionWords: readonly string[] = ['provisioned', ...clusterStates]
 
 /** The condition for a word; undefined if there is none. */
-export const conditionOf = (word: string, checks: readonly PlannedCheck[]): Condition | undefined => {
+export const parseCondition = (word: string, checks: readonly PlannedCheck[]): Condition | undefined => {
   if (word === 'provisioned') return { kind: 'provisioned', word }
   const state = clusterStates.find((known) => known === word)
   if (state !== undefined) return { kind: 'state', word: state }

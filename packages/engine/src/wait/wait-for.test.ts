@@ -9,7 +9,7 @@ import { describe, expect, it } from 'vitest'
 import { applied, makesProgress } from '../../test/leaders.ts'
 import type { PlannedCheck } from '../select/plan.ts'
 import type { CollectRequest, SnapshotSource } from '../source.ts'
-import { conditionOf, type Condition } from './condition.ts'
+import { parseCondition, type Condition } from './condition.ts'
 import type { Clock } from '../clock.ts'
 import { waitFor, type WaitOutcome, type WaitProgress } from './wait-for.ts'
 
@@ -39,7 +39,7 @@ const readsEpochs: PlannedCheck = {
 }
 
 const condition = (word: string): Condition => {
-  const found = conditionOf(word, [
+  const found = parseCondition(word, [
     everyNodeAnswers,
     readsEpochs,
     { ...everyNodeAnswers, check: makesProgress },

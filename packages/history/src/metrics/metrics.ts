@@ -94,23 +94,26 @@ const clusterMetrics = {
   'leader-changes': {
     title: 'leader changes of all partitions',
     unit: 'total',
-    read: ({ snapshot }) => sumOf(valuesIn(snapshot, facts.epoch).map((epoch) => Number(epoch?.epoch ?? 0))),
+    read: ({ snapshot }) =>
+      sumOf(listFactValues(snapshot, facts.epoch).map((epoch) => Number(epoch?.epoch ?? 0))),
   },
   'metadata-read-time': {
     title: 'slowest read of the metadata store from this machine',
     unit: 'milliseconds',
-    read: ({ snapshot }) => maxOf(valuesIn(snapshot, facts.linearizableRead).map(({ tookMs }) => tookMs)),
+    read: ({ snapshot }) =>
+      maxOf(listFactValues(snapshot, facts.linearizableRead).map(({ tookMs }) => tookMs)),
   },
   'metadata-size': {
     title: 'largest value in the metadata store',
     unit: 'bytes',
-    read: ({ snapshot }) => maxOf(valuesIn(snapshot, facts.stored).flatMap((value) => value?.bytes ?? [])),
+    read: ({ snapshot }) =>
+      maxOf(listFactValues(snapshot, facts.stored).flatMap((value) => value?.bytes ?? [])),
   },
   'log-segments': {
     title: 'segments of all logs',
     unit: 'count',
     read: ({ snapshot }) =>
-      sumOf((valuesIn(snapshot, facts.logs)[0]?.logs ?? []).map(({ chain }) => chain.length)),
+      sumOf((listFactValues(snapshot, facts.logs)[0]?.logs ?? []).map(({ chain }) => chain.length)),
   },
   'records-applied': {
     title: 'records applied in all partitions',
@@ -125,7 +128,7 @@ const clusterMetrics = {
   'records-trimmed': {
     title: 'records trimmed from the logs of all partitions',
     unit: 'total',
-    read: ({ snapshot }) => sumOf(valuesIn(snapshot, facts.trimPoint).map(Number)),
+    read: ({ snapshot }) => sumOf(listFactValues(snapshot, facts.trimPoint).map(Number)),
   },
 } as const satisfies Record<string, Metric<ClusterReading>>
 
@@ -303,7 +306,10 @@ export const numberKey = (metric: string, subject: string | null): string =>
   subject === null ? metric : `${metric} ${subject}`
 
 /** The nodes, logs or services of which a run has recorded a metric. */
-export const subjectsIn = (numbers: Readonly<Record<string, number>>, metric: MetricId): readonly string[] =>
+export const listMetricSubjects = (
+  numbers: Readonly<Record<string, number>>,
+  metric: MetricId,
+): readonly string[] =>
   Object.keys(numbers).flatMap((key) => (key.startsWith(`${metric} `) ? key.slice(metric.length + 1) : []))
 
 /** The numbers of a run by their key. Numbers that were not read are missing. */
@@ -343,7 +349,7 @@ const rounded = (value: number): number => Math.round(value * 1000) / 1000
 
 const numberOf = (value: U64 | null | undefined): number | null => (value == null ? null : Number(value))
 
-const valuesIn = <Fact extends FactDefinition<unknown>>(
+const listFactValues = <Fact extends FactDefinition<unknown>>(
   snapshot: Snapshot | undefined,
   fact: Fact,
 ): readonly FactValue<Fact>[] => (snapshot === undefined ? [] : [...valuesOf(snapshot, fact).values()])

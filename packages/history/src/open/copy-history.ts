@@ -8,7 +8,7 @@ import { recordedClusters, saveCluster } from '../store/clusters.ts'
 import type { Access, StoreContext } from '../store/database.ts'
 import type { RecordedCluster } from '../store/history.ts'
 import { listLatest, replaceLatest } from '../store/latest.ts'
-import { periodsOf, savePeriods } from '../store/periods.ts'
+import { readPeriods, savePeriods } from '../store/periods.ts'
 
 /** What was copied of a cluster. */
 export interface CopiedCluster {
@@ -73,7 +73,7 @@ const readCluster = async (session: StoreContext, id: number) => {
   const { db } = session
   return {
     identity: await db.selectFrom('cluster').selectAll().where('id', '=', id).executeTakeFirstOrThrow(),
-    periods: await periodsOf(db, id, { from: Number.MIN_SAFE_INTEGER }, Number.MAX_SAFE_INTEGER),
+    periods: await readPeriods(db, id, { from: Number.MIN_SAFE_INTEGER }, Number.MAX_SAFE_INTEGER),
     hours: await db.selectFrom('hour').selectAll().where('cluster', '=', id).execute(),
     snapshots: await listLatest(session, id),
     runs: await db.selectFrom('run').select('id').where('cluster', '=', id).orderBy('at').execute(),

@@ -13,11 +13,11 @@ import { addressesIn, clusterIdOf, recordedClusters, saveCluster } from '../stor
 import type { Access, Queries, StoreContext } from '../store/database.ts'
 import type { History, NewRun, RecordedCluster } from '../store/history.ts'
 import { addToHour, hourlyNumbersOf } from '../store/hours.ts'
-import { latestOf, replaceLatest, saveLatest } from '../store/latest.ts'
+import { readLatestSnapshot, replaceLatest, saveLatest } from '../store/latest.ts'
 import { failuresOf } from '../store/failures.ts'
 import { readNumbers } from '../store/numbers.ts'
 import { pausesOf } from '../store/pauses.ts'
-import { followRun, periodsOf, savePeriods } from '../store/periods.ts'
+import { followRun, readPeriods, savePeriods } from '../store/periods.ts'
 import { prune } from '../store/prune.ts'
 import { findRun, insertRun, listProfiles, listRuns, runsAfter, runsAt } from '../store/runs.ts'
 import { followMetadata } from '../rules/metadata-periods.ts'
@@ -81,9 +81,9 @@ const historyIn = (access: Access, { now = Date.now }: HistoryOptions): History 
           session.damaged(what)
           onDamage?.(damageOf(access.name, what))
         }
-        return latestOf({ ...session, damaged }, { cluster, fingerprint })
+        return readLatestSnapshot({ ...session, damaged }, { cluster, fingerprint })
       }),
-    periods: (id, query) => listOf(id, (db, { lastRunAt }) => periodsOf(db, id, query, lastRunAt)),
+    periods: (id, query) => listOf(id, (db, { lastRunAt }) => readPeriods(db, id, query, lastRunAt)),
     numbers: (id, query) => listOf(id, (db, cluster) => readNumbers(db, cluster, query)),
     hourlyNumbers: (id, from) => listOf(id, (db, cluster) => hourlyNumbersOf(db, cluster, from)),
     watch: watchIn(access),
@@ -103,7 +103,7 @@ const record = async (
   const quiet = { ...session, damaged: () => undefined }
   const metadata =
     recording && !given.run.aborted
-      ? followMetadata(await latestOf(quiet, place), firstSnapshot(recording), at)
+      ? followMetadata(await readLatestSnapshot(quiet, place), firstSnapshot(recording), at)
       : null
   const report = metadata ? await withMetadataChanges(db, cluster, given, metadata.periods) : given
   const run = {
@@ -154,7 +154,7 @@ const withMetadataChanges = async (
     at,
   )
   if (previous === undefined) return report
-  const recorded = await periodsOf(db, cluster, { from: previous.at, kinds: ['metadata'] }, at)
+  const recorded = await readPeriods(db, cluster, { from: previous.at, kinds: ['metadata'] }, at)
   const events = [...recorded, ...own]
     .filter(({ kind, since }) => kind === 'metadata' && since > previous.at)
     .flatMap(changeIn)
@@ -166,8 +166,8 @@ const withMetadataChanges = async (
 const withHistory = async (db: Queries, cluster: number, report: Report): Promise<Report> => {
   if (report.findings.length === 0 && outagesInReport(report).length === 0) return report
   const at = Date.parse(report.run.endedAt)
-  const findings = await periodsOf(db, cluster, { from: at - weekMs, kinds: ['finding'] }, at)
-  const outages = await periodsOf(db, cluster, { from: at, kinds: ['outage'] }, at)
+  const findings = await readPeriods(db, cluster, { from: at - weekMs, kinds: ['finding'] }, at)
+  const outages = await readPeriods(db, cluster, { from: at, kinds: ['outage'] }, at)
   const ongoing = listProblems(outages).filter(({ until }) => until === null)
   return withRecordedOutages(withFindingHistory(report, findings), ongoing)
 }

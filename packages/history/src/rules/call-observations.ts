@@ -48,7 +48,7 @@ export const wouldShowOutage = (key: string, { scope }: Report): boolean => {
 }
 
 /** The registration in the label of a period of the kind `deployment`. */
-export const registrationIn = ({ label }: SubjectState): RegistrationReport | null => parsed(label)
+export const parseRegistration = ({ label }: SubjectState): RegistrationReport | null => parsed(label)
 
 /** The service in the subject of a period of the kind `outage`; null if it names none. */
 export const serviceIn = ({ subject }: SubjectState): string | null =>

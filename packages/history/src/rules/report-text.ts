@@ -18,7 +18,7 @@ export const reportText = (report: Report): string => {
 }
 
 /** The report in a stored text, which can also be plain JSON; null if it is damaged. */
-export const reportIn = (text: string | null): Report | null => {
+export const parseStoredReport = (text: string | null): Report | null => {
   const [rest = '', list = ''] = text?.split('\n') ?? []
   const durations = list.split(',').values()
   return parsed(rest.replaceAll('"durationMs":~', () => `"durationMs":${durations.next().value}`))

@@ -4,7 +4,7 @@ import { sql } from 'kysely'
 import { parsed } from '../rules/pack.ts'
 import { listProblems, problemKinds } from '../rules/problems.ts'
 import type { Access, Queries, StoreContext } from './database.ts'
-import { periodsOf } from './periods.ts'
+import { readPeriods } from './periods.ts'
 import type {
   Decision,
   FleetParts,
@@ -141,7 +141,7 @@ export const watchRun = async (
     .execute()
   if (decide === undefined) return
   const from = Math.min(previous?.at ?? latest.at, latest.at) - recentMs
-  const periods = await periodsOf(db, recordedCluster, { from, kinds: problemKinds }, latest.at)
+  const periods = await readPeriods(db, recordedCluster, { from, kinds: problemKinds }, latest.at)
   const record = { problems: listProblems(periods), previousRunAt: previous?.at ?? null }
   await changeState(session, cluster, (state, fleet) => decide(state, report, fleet, record))
 }

@@ -68,7 +68,10 @@ export const replaceLatest = async (
 }
 
 /** The last snapshot with this fingerprint, or else that of the last run; null if there is none, or it is damaged. */
-export const latestOf = async (session: StoreContext, place: LatestKey): Promise<Snapshot | null> => {
+export const readLatestSnapshot = async (
+  session: StoreContext,
+  place: LatestKey,
+): Promise<Snapshot | null> => {
   const rows = await listRows(session.db, place.cluster)
   const own =
     rows.find(({ fingerprint, current }) => fingerprint === (place.fingerprint ?? current)) ?? rows[0]

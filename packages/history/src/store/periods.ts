@@ -21,7 +21,7 @@ export const followRun = async (db: Queries, cluster: number, report: Report): P
     .executeTakeFirstOrThrow()
   // A subject has one value at a time.
   if (neighbors.previous === at) return
-  const around = await periodsIn(db, cluster)
+  const around = await selectPeriods(db, cluster)
     .where('since', '<=', neighbors.next ?? at)
     .where((where) => where.or([where('ended', 'is', null), where('ended', '>', at)]))
     .execute()
@@ -76,13 +76,13 @@ export const savePeriods = async (
 }
 
 /** The periods that ended after `from`, as they were known at `until`. */
-export const periodsOf = async (
+export const readPeriods = async (
   db: Queries,
   cluster: number,
   { from, kinds }: PeriodsQuery,
   until: number,
 ): Promise<readonly Period[]> => {
-  const periods = await periodsIn(db, cluster)
+  const periods = await selectPeriods(db, cluster)
     .where('since', '<=', until)
     .where((where) => where.or([where('until', '>=', from), where('ended', '>', from)]))
     .$if(kinds !== undefined, (query) => query.where('kind', 'in', kinds ?? []))
@@ -93,7 +93,7 @@ export const periodsOf = async (
   return periods.map((row) => knownAt(toPeriod(row), until))
 }
 
-const periodsIn = (db: Queries, cluster: number) =>
+const selectPeriods = (db: Queries, cluster: number) =>
   db.selectFrom('period').selectAll().where('cluster', '=', cluster)
 
 /** A reader does not migrate PostgreSQL. A row of version 2 has no start, and keeps a change of the metadata in its label. */

@@ -4,7 +4,7 @@ import type { Numbers } from '../metrics/metrics.ts'
 import { hourOf } from '../rules/clock.ts'
 import { numberChangesOf, type NumberChanges, withChanges } from '../rules/number-changes.ts'
 import { packText, parsed, unpackText } from '../rules/pack.ts'
-import { reportIn, reportText } from '../rules/report-text.ts'
+import { parseStoredReport, reportText } from '../rules/report-text.ts'
 import type { Queries, StoreContext } from './database.ts'
 import type { RecordedRun, RunsQuery } from './history.ts'
 
@@ -163,18 +163,18 @@ type StoredRun = Awaited<ReturnType<ReturnType<typeof storedRuns>['execute']>>[n
 
 const wholeRunOf = ({ damaged }: StoreContext, stored: StoredRun): WholeRun => {
   const { id, at, profile, verdict, state, findings } = stored
-  const report = reportOf(stored)
+  const report = unpackReport(stored)
   const numbers = numbersOf(stored)
   if (report === null && stored.report !== null) damaged(`the report of run ${id}`)
   if (numbers === null) damaged(`the list of numbers of run ${id}`)
   return { id, at, profile, verdict, state, findings, numbers: numbers ?? {}, report }
 }
 
-const reportOf = ({ base, report, baseReport }: StoredRun): Report | null => {
+const unpackReport = ({ base, report, baseReport }: StoredRun): Report | null => {
   if (report === null) return null
-  if (base === null) return reportIn(unpackText(report))
+  if (base === null) return parseStoredReport(unpackText(report))
   const baseText = baseReport && unpackText(baseReport)
-  return baseText === null ? null : reportIn(unpackText(report, baseText))
+  return baseText === null ? null : parseStoredReport(unpackText(report, baseText))
 }
 
 const numbersOf = ({ base, numbers, baseNumbers }: StoredRun): Numbers | null => {

@@ -5,7 +5,7 @@ import {
   type HistoryEventKind,
   type MetadataEvent,
 } from '@restate-preflight/engine'
-import { registrationIn } from '../rules/call-observations.ts'
+import { parseRegistration } from '../rules/call-observations.ts'
 import { eventValue } from '../rules/observations.ts'
 import type { Period, PeriodKind } from '../rules/period.ts'
 import { parsed } from '../rules/pack.ts'
@@ -60,7 +60,7 @@ export const registrationsIn = (periods: readonly Period[], from: number): reado
   ]
     .flatMap((same) => same.slice(0, 1))
     .flatMap((period) => {
-      const registration = registrationIn(period)
+      const registration = parseRegistration(period)
       const at = Math.min(Date.parse(registration?.registeredAt ?? ''), period.since)
       if (registration === null || at <= from) return []
       const event = eventOf(

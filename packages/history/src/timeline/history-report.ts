@@ -4,7 +4,7 @@ import { type HistoryReport, reportSchemaVersion } from '@restate-preflight/engi
 import type { History, RecordedCluster } from '../store/history.ts'
 import type { Period } from '../rules/period.ts'
 import { type TimedEvent, eventsOf, hasOwnEvent } from './events.ts'
-import { nameIn } from './names.ts'
+import { findLastName } from './names.ts'
 
 const maxEvents = 100
 const maxRuns = 10
@@ -40,7 +40,7 @@ export const historyReport = async (
   const runs = await history.runs(cluster.id, { from, before, limit: runCount + 1 })
   return {
     schemaVersion: reportSchemaVersion,
-    cluster: nameIn(periods.filter(({ kind }) => kind === 'cluster')) ?? cluster.name,
+    cluster: findLastName(periods.filter(({ kind }) => kind === 'cluster')) ?? cluster.name,
     from: instantOf(Math.max(from, cluster.firstRunAt)),
     until: instantOf(cluster.lastRunAt),
     before: before === Infinity ? null : instantOf(before),
@@ -72,7 +72,7 @@ const nodesOf = (periods: readonly Period[]): HistoryReport['nodes'] => {
   return [...ofNodes]
     .map(([id, own]) => ({
       id,
-      name: nameIn(own),
+      name: findLastName(own),
       restarts: restartsIn(own),
     }))
     .toSorted((a, b) => compareText(a.id, b.id))

@@ -2,7 +2,7 @@ import type { History, RecordedCluster } from '../store/history.ts'
 import type { Period } from '../rules/period.ts'
 
 /** The last known name. */
-export const nameIn = (periods: readonly Period[]): string | null =>
+export const findLastName = (periods: readonly Period[]): string | null =>
   periods.findLast(({ label }) => label !== '')?.label ?? null
 
 /** The name of a cluster, and its nodes since `from` with their names. */
@@ -17,7 +17,7 @@ export const namesSince = async (
     ({ subject }) => subject,
   )
   return {
-    cluster: nameIn(periods.filter(({ kind }) => kind === 'cluster')) ?? cluster.name,
-    nodes: new Map([...nodes].map(([id, own]) => [id, nameIn(own)])),
+    cluster: findLastName(periods.filter(({ kind }) => kind === 'cluster')) ?? cluster.name,
+    nodes: new Map([...nodes].map(([id, own]) => [id, findLastName(own)])),
   }
 }

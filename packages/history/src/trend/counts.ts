@@ -1,5 +1,5 @@
 import { compareText } from '@restate-preflight/core'
-import { type MetricInfo, numberKey, subjectsIn } from '../metrics/metrics.ts'
+import { type MetricInfo, numberKey, listMetricSubjects } from '../metrics/metrics.ts'
 import type { RecordedNumbers, Sample } from '../store/history.ts'
 
 /**
@@ -25,7 +25,7 @@ export interface ErrorSeries {
 
 /** A series for each pair of a node and a code that occurs. */
 export const errorSeriesIn = (runs: readonly RecordedNumbers[]): readonly ErrorSeries[] =>
-  [...new Set(runs.flatMap(({ numbers }) => subjectsIn(numbers, 'error-codes')))]
+  [...new Set(runs.flatMap(({ numbers }) => listMetricSubjects(numbers, 'error-codes')))]
     .sort(compareText)
     .map((subject) => ({
       node: subject.slice(0, subject.lastIndexOf(' ')),

@@ -2,7 +2,7 @@ import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { valueLimitIn } from '@restate-preflight/core/helpers'
 import { hourMs, instantOf } from '@restate-preflight/core/host'
 import { type ForecastReport, type LimitForecast, reportSchemaVersion } from '@restate-preflight/engine'
-import { type MetricId, metrics, subjectsIn } from '../metrics/metrics.ts'
+import { type MetricId, metrics, listMetricSubjects } from '../metrics/metrics.ts'
 import type { History, RecordedCluster, Sample } from '../store/history.ts'
 import { namesSince } from '../timeline/names.ts'
 import { findMissingData, type Forecast, forecast, forecastMs } from './forecast.ts'
@@ -49,7 +49,7 @@ export const forecastReport = async (
     const subjects =
       per === 'cluster'
         ? [null]
-        : subjectsIn(recent, id).filter((subject) => per !== 'node' || isThere(subject))
+        : listMetricSubjects(recent, id).filter((subject) => per !== 'node' || isThere(subject))
     return subjects.flatMap((subject) => {
       const samples = samplesOf(runs, id, subject)
       const latest = samples.at(-1)

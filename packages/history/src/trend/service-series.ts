@@ -1,13 +1,16 @@
 import { compareText } from '@restate-preflight/core'
-import { type MetricId, numberKey, subjectsIn } from '../metrics/metrics.ts'
+import { type MetricId, numberKey, listMetricSubjects } from '../metrics/metrics.ts'
 import type { RecordedNumbers, Sample } from '../store/history.ts'
 import { samplesOf } from './samples-of.ts'
 
 /** The recorded services of a metric, the one with the highest value first. */
-export const servicesIn = (runs: readonly RecordedNumbers[], metric: MetricId): readonly string[] => {
+export const rankRecordedServices = (
+  runs: readonly RecordedNumbers[],
+  metric: MetricId,
+): readonly string[] => {
   const peaks = new Map<string, number>()
   for (const { numbers } of runs)
-    for (const service of subjectsIn(numbers, metric))
+    for (const service of listMetricSubjects(numbers, metric))
       peaks.set(service, Math.max(peaks.get(service) ?? 0, numbers[numberKey(metric, service)] ?? 0))
   return [...peaks].toSorted(([a, x], [b, y]) => y - x || compareText(a, b)).map(([service]) => service)
 }
@@ -33,5 +36,5 @@ const waitingCallsOf = (
     const of = (name: string) => numbers[numberKey(metric, name)]
     const value = of(service)
     if (value !== undefined) return { at, value }
-    return subjectsIn(numbers, metric).some((other) => of(other) === 0) ? { at, value: 0 } : []
+    return listMetricSubjects(numbers, metric).some((other) => of(other) === 0) ? { at, value: 0 } : []
   })

@@ -7,13 +7,13 @@ import {
   unknownNodeText,
 } from '@restate-preflight/engine'
 import { max, median, min, sum } from 'simple-statistics'
-import { type MetricInfo, numberKey, subjectsIn } from '../metrics/metrics.ts'
+import { type MetricInfo, numberKey, listMetricSubjects } from '../metrics/metrics.ts'
 import type { History, NumbersQuery, RecordedCluster, RecordedNumbers, Sample } from '../store/history.ts'
 import { namesSince } from '../timeline/names.ts'
 import { changePoints } from './change-points.ts'
 import { mediansPer } from './medians.ts'
 import { samplesOf } from './samples-of.ts'
-import { serviceSamples, servicesIn } from './service-series.ts'
+import { serviceSamples, rankRecordedServices } from './service-series.ts'
 import { errorSeriesIn, risesOf } from './counts.ts'
 
 const maxSamples = 500
@@ -46,11 +46,11 @@ export const trendReport = async (
   const read = (part: Partial<NumbersQuery>) =>
     history.numbers(cluster.id, { metrics: [metric.id], from, ...part })
   const listServices = async () =>
-    servicesIn(await read({ isSampled: true }), metric.id).slice(0, maxServices)
+    rankRecordedServices(await read({ isSampled: true }), metric.id).slice(0, maxServices)
   const services = service !== null ? [service] : metric.per === 'service' ? await listServices() : undefined
   // The waiting calls of a service follow from those of the others.
   const runs = await read({ subjects: metric.id === 'service-calls-waiting' ? undefined : services })
-  if (service !== null && !servicesIn(runs, metric.id).includes(service))
+  if (service !== null && !rankRecordedServices(runs, metric.id).includes(service))
     refuseUnknownService(service, await listServices())
   const subjects: Readonly<Record<MetricInfo['per'], () => readonly Subject[]>> = {
     cluster: () => [whole],
@@ -110,9 +110,9 @@ const selectedNodes = (
 
 /** The logs of the last run that has read any, the longest first. */
 const longestLogs = (runs: readonly RecordedNumbers[], { id }: MetricInfo): readonly string[] => {
-  const last = runs.findLast(({ numbers }) => subjectsIn(numbers, id).length > 0)?.numbers ?? {}
+  const last = runs.findLast(({ numbers }) => listMetricSubjects(numbers, id).length > 0)?.numbers ?? {}
   const lengthOf = (log: string) => last[numberKey(id, log)] ?? 0
-  return subjectsIn(last, id).toSorted((a, b) => lengthOf(b) - lengthOf(a))
+  return listMetricSubjects(last, id).toSorted((a, b) => lengthOf(b) - lengthOf(a))
 }
 
 const refuseUnknownService = (service: string, highest: readonly string[]): void => {

@@ -13,7 +13,7 @@ import { listRestatePods, type RestatePod } from '../restate-pods.ts'
 import { operatorReader } from './operator-resources.ts'
 import { expectedPodAt, podAt, startAddresses } from './pod-addresses.ts'
 import { missingPod, type PodState, stateOf } from './pod-view.ts'
-import { podsOf } from './pods-fact.ts'
+import { matchPodsToNodes } from './pods-fact.ts'
 import { openPortForward, type PortForward } from './port-forward.ts'
 import { zoneReader, type Zones } from './zones.ts'
 import { factError } from './fact-error.ts'
@@ -127,7 +127,7 @@ export const openGateway = (
         error === null
           ? {
               status: 'collected',
-              value: { ...podsOf(pods, snapshot.nodes, await zones), operator: await operator },
+              value: { ...matchPodsToNodes(pods, snapshot.nodes, await zones), operator: await operator },
               node: null,
               readAt: at,
             }

@@ -6,7 +6,7 @@ import { missingPod, stateOf } from './pod-view.ts'
 import type { Zones } from './zones.ts'
 
 /** The pods with their nodes, and the pods that nodes lack. */
-export const podsOf = (
+export const matchPodsToNodes = (
   pods: readonly RestatePod[],
   nodes: readonly NodeEntry[],
   { zones, error }: Zones,

@@ -3,7 +3,7 @@ import type { Membership } from '@restate-preflight/maintenance'
 import type { RestatePod } from '../restate-pods.ts'
 import type { GuardSettings } from './guard.ts'
 import type { Objects } from './objects.ts'
-import { nodeOf } from './pod-nodes.ts'
+import { findPodNode } from './pod-nodes.ts'
 import type { PodEntry, State } from './state.ts'
 import { isReplica } from './stateful-set.ts'
 
@@ -31,7 +31,7 @@ export const approvalAfter = (approval: PodEntry, facts: ApprovalFacts): PodEntr
   // After a scale-down, no successor comes.
   if (pod === undefined && statefulSet !== null && !isReplica(approval.pod, statefulSet)) return null
   const node =
-    pod?.running === true && membership !== null ? nodeOf(pod.name, { pods, membership }) : undefined
+    pod?.running === true && membership !== null ? findPodNode(pod.name, { pods, membership }) : undefined
   if (node?.state !== 'serving') return notServing
   // Restate now moves leaders and logs back in bursts, and `can-i` can say yes between two of them.
   return readAtMs - Date.parse(servesAt) < settings.minServingMs ? { ...approval, servesAt } : null

@@ -1,5 +1,5 @@
 import { isBefore, minorOf } from '@restate-preflight/core/helpers'
-import { nodeOf } from './pod-nodes.ts'
+import { findPodNode } from './pod-nodes.ts'
 import type { WithNodes } from './question.ts'
 import { getsTemplate } from './stateful-set.ts'
 
@@ -18,7 +18,7 @@ export const upgradeBegunBy = (seen: WithNodes): string | undefined => {
   const to = after?.version
   if (to === undefined || to === before?.version) return undefined
   // An image that the user builds can have its own numbers.
-  const running = nodeOf(name, seen)?.version
+  const running = findPodNode(name, seen)?.version
   const countsLikeRestate =
     after?.isOfficial === true ||
     (running != null && before?.version !== undefined && minorOf(before.version) === minorOf(running))

@@ -1,5 +1,5 @@
 import { PreflightError } from '@restate-preflight/core'
-import { membersIn } from '@restate-preflight/core/host'
+import { readStoreMembers } from '@restate-preflight/core/host'
 import type { SnapshotSource } from '@restate-preflight/engine'
 import { canI, findUnreadCalls, readMembership, whySendsUnread } from '@restate-preflight/maintenance'
 import type { RestatePod } from '../restate-pods.ts'
@@ -9,7 +9,7 @@ import type { Guard } from './guard.ts'
 import { upgradeBegunBy } from './image.ts'
 import type { Objects } from './objects.ts'
 import { fabricAddressesOf } from './pod-nodes.ts'
-import { acceptedIn, isRemoval, questionFor, type WithNodes } from './question.ts'
+import { acceptedIn, isRemoval, buildGuardQuestion, type WithNodes } from './question.ts'
 import {
   answerRules,
   changeRules,
@@ -98,7 +98,7 @@ const askCanI = async (
   seen: WithNodes,
   signal: AbortSignal,
 ): Promise<MeasuredVerdict> => {
-  const question = questionFor(seen)
+  const question = buildGuardQuestion(seen)
   const { step, nodes: names, alreadyDown } = question
   const downtimeMs = step === 'restart' ? settings.approvalTimeoutMs : undefined
   const to = upgradeBegunBy(seen)
@@ -131,7 +131,7 @@ const askCanI = async (
     ...(report.wouldNotStart && { isWarning: true }),
     rule: 'can-i',
   }
-  const { members } = membersIn(snapshot)
+  const { members } = readStoreMembers(snapshot)
   const weakMembers = members.flatMap(({ node, slowness }) => (slowness === null ? [] : { node, slowness }))
   return members.length === 0 ? verdict : { ...verdict, weakMembers }
 }

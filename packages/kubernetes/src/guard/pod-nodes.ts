@@ -9,7 +9,7 @@ export interface PodsAndNodes {
 }
 
 /** The node that runs, or ran, in the pod with this name. The pod may not exist. */
-export const nodeOf = (name: string, { pods, membership }: PodsAndNodes): ListedNode | undefined => {
+export const findPodNode = (name: string, { pods, membership }: PodsAndNodes): ListedNode | undefined => {
   const pod = pods.find((one) => one.name === name)
   const matching = membership.nodes.filter(
     (node) =>

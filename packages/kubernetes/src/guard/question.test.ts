@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { entry, nowMs, pod, settings, statefulSet } from '../../test/guard-objects.ts'
 import { evict } from '../../test/guard-scenes.ts'
 import { fabricAddressesOf } from './pod-nodes.ts'
-import { questionFor, type WithNodes } from './question.ts'
+import { buildGuardQuestion, type WithNodes } from './question.ts'
 import { nodeRules } from './rules.ts'
 import { emptyState } from './state.ts'
 
@@ -56,7 +56,7 @@ it.each<[string, Partial<Membership>, string]>([
 
 it('does not count the node that it asks about as down already', () => {
   const state = { ...emptyState, approvals: [entry(0, 20), entry(1, 10)] }
-  expect(questionFor(see({}, { state }))).toEqual({
+  expect(buildGuardQuestion(see({}, { state }))).toEqual({
     step: 'stop',
     nodes: ['restate-0'],
     alreadyDown: ['restate-1'],

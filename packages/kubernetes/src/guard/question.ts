@@ -3,7 +3,7 @@ import { listOtherStoppingPods, stoppingPods } from './approvals.ts'
 import type { GuardedChange } from './change.ts'
 import { annotations, type GuardSettings } from './guard.ts'
 import type { Objects } from './objects.ts'
-import { nodeOf, podNamesIn } from './pod-nodes.ts'
+import { findPodNode, podNamesIn } from './pod-nodes.ts'
 import { isReplica } from './stateful-set.ts'
 
 /** A change, with what Kubernetes and a first read of Restate show. */
@@ -33,7 +33,7 @@ export const leavingPods = (seen: WithNodes): readonly string[] => {
     : [change.pod.name]
 }
 
-export const questionFor = (seen: WithNodes): GuardQuestion => {
+export const buildGuardQuestion = (seen: WithNodes): GuardQuestion => {
   const nodes = registeredIn(leavingPods(seen), seen)
   const stopping = [...stoppingPods(seen), ...listOtherStoppingPods(seen)]
   const withAllPods = { ...seen, pods: [...seen.pods, ...seen.otherPods] }
@@ -52,7 +52,7 @@ export const acceptedIn = ({ change, statefulSet }: WithNodes): readonly string[
 /** The names of the registered nodes of these pods. */
 export const registeredIn = (pods: readonly string[], seen: WithNodes): readonly string[] => {
   const nodes = pods
-    .map((pod) => nodeOf(pod, seen))
+    .map((pod) => findPodNode(pod, seen))
     .filter((node): node is ListedNode => node?.isRegistered === true)
   return [...new Set(nodes.map(({ name, id }) => name ?? id))]
 }

@@ -7,13 +7,13 @@ import { exhaustedBudget } from './budget.ts'
 import type { GuardedChange } from './change.ts'
 import { annotations } from './guard.ts'
 import { upgradeBegunBy } from './image.ts'
-import { nodeOf, podNamesIn } from './pod-nodes.ts'
+import { findPodNode, podNamesIn } from './pod-nodes.ts'
 import {
   acceptedIn,
   isRemoval,
   leavingPods,
   type GuardQuestion,
-  questionFor,
+  buildGuardQuestion,
   registeredIn,
   type WithNodes,
 } from './question.ts'
@@ -156,14 +156,16 @@ export const nodeRules: readonly GuardRule<WithNodes>[] = [
   {
     name: 'not-a-member',
     judge: (seen) =>
-      questionFor(seen).nodes.length === 0 ? allowed('anyway', 'no node of the cluster is affected') : null,
+      buildGuardQuestion(seen).nodes.length === 0
+        ? allowed('anyway', 'no node of the cluster is affected')
+        : null,
   },
   {
     // `can-i` has the same answer, but only after it has waited for the store once more, which takes the rest of the time.
     name: 'metadata-unavailable',
     judge: (seen) =>
       seen.membership.state === 'metadata-unavailable' &&
-      leavingPods(seen).some((pod) => !isSilent(nodeOf(pod, seen)?.state))
+      leavingPods(seen).some((pod) => !isSilent(findPodNode(pod, seen)?.state))
         ? denied('no', 'the metadata store does not answer, so a node that stops cannot join again')
         : null,
   },
@@ -243,7 +245,7 @@ const replicasAllowed = (statefulSet: V1StatefulSet | null): RuleResult | null =
 }
 
 const isUnused = (name: string, seen: WithNodes): boolean => {
-  const state = nodeOf(name, seen)?.state
+  const state = findPodNode(name, seen)?.state
   const isRunning = seen.pods.some((pod) => pod.name === name && pod.running)
   return !isRunning || state === 'awaiting-provisioning' || state === 'booting'
 }

@@ -8,7 +8,7 @@ import { errorKind } from '@restate-preflight/core/host'
 import { type Membership, readMembership } from '@restate-preflight/maintenance'
 import type { RestatePod } from '../restate-pods.ts'
 import type { Guard, NodeReply } from './guard.ts'
-import { fabricAddressesOf, fabricAddressOf, nodeOf } from './pod-nodes.ts'
+import { fabricAddressesOf, fabricAddressOf, findPodNode } from './pod-nodes.ts'
 import { causeAt } from './silent-nodes.ts'
 
 /** Why Kubernetes itself removes the pod; null if it does not. The guard may have lost its permissions by then, so this needs no read. */
@@ -69,7 +69,8 @@ export const findFault = async (
     pod.ready ? reachesAny(guard.askNode, others, signal) : true,
     others.length === 0 ? null : glanceAtCluster(guard, others, signal),
   ])
-  const worksForOthers = membership !== null && nodeOf(pod.name, { pods, membership })?.isSeenAlive === true
+  const worksForOthers =
+    membership !== null && findPodNode(pod.name, { pods, membership })?.isSeenAlive === true
   return signal.aborted || worksForOthers ? null : { because, isConfirmed }
 }
 

@@ -3,7 +3,7 @@ import { isAboutServices, lifecycleOf, neededFacts } from '@restate-preflight/co
 import type { PlannedCheck, SnapshotSource } from '@restate-preflight/engine'
 import {
   compareFindings,
-  draftsIn,
+  listFoundDrafts,
   findingsOf,
   judgeSnapshot,
   withoutExplained,
@@ -37,7 +37,7 @@ export const withAdvisoryNotes = (
 
 const notesIn = (snapshot: Snapshot, advisory: readonly PlannedCheck[]): readonly string[] => {
   const results = judgeSnapshot(advisory, snapshot, lifecycleOf(snapshot))
-  const shown = new Set(withoutExplained(draftsIn(results)).map(({ draft }) => draft))
+  const shown = new Set(withoutExplained(listFoundDrafts(results)).map(({ draft }) => draft))
   const judged = results.map(({ planned, judgements, durationMs }) => ({
     ...planned,
     durationMs,

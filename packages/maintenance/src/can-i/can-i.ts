@@ -49,7 +49,7 @@ export const canI = async (input: CanIInput): Promise<CanIResult> => {
       ...input,
       source,
       waitMs,
-      questionFor: (snapshot) => questionIn(snapshot, input),
+      questionFor: (snapshot) => resolveQuestion(snapshot, input),
       isDecided: (snapshot) => isRefusedAtOnce(snapshot, input),
     }),
   )
@@ -67,14 +67,14 @@ export const canI = async (input: CanIInput): Promise<CanIResult> => {
 const isRefusedAtOnce = (snapshot: Snapshot, input: CanIInput): boolean => {
   if (input.withLargest === true || 'problem' in nodesNamed(snapshot, input.nodes)) return false
   const reading = { snapshot, lifecycle: lifecycleOf(snapshot), evidence: { ban: null, gaps: [] } }
-  const question = questionIn(snapshot, input)
+  const question = resolveQuestion(snapshot, input)
   const startedMs = Date.parse(snapshot.takenAt)
   return isRefusedWhateverDisks(
     situationOf({ ...reading, question, earlier: [], startedMs, hasWaited: false }),
   )
 }
 
-const questionIn = (
+const resolveQuestion = (
   snapshot: Snapshot,
   { step, nodes: words, alreadyDown = [], to, downtimeMs, accepted, withLargest }: CanIInput,
 ): Question => {

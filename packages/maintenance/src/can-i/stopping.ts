@@ -23,7 +23,7 @@ import { acceptPause, alreadyBroken } from './pause.ts'
 import { type RuleAnswer, noDetails } from '../question/question.ts'
 import type { KnownSituation } from '../question/situation.ts'
 import { viewPauseMs } from './steadiness.ts'
-import { askAgain, findOutWhy, otherNodesDown, remediesIn, waysOut } from './ways-out.ts'
+import { askAgain, findOutWhy, otherNodesDown, listDistinctRemedies, waysOut } from './ways-out.ts'
 
 export const onlyNode = (situation: KnownSituation): RuleAnswer | null => {
   const { parts, question } = situation
@@ -158,7 +158,7 @@ export const repositoryNeeded = (situation: KnownSituation): RuleAnswer | null =
     answer: 'unknown',
     because: `${partitions} would have to start on another node, and it is not known whether that node depends on a snapshot repository that it cannot read`,
     blockers: blockers.map((loss) => blockerOf(loss, 'might')),
-    nextSteps: [...remediesIn(situation, blockers), ...acceptPause(situation)],
+    nextSteps: [...listDistinctRemedies(situation, blockers), ...acceptPause(situation)],
   }
 }
 

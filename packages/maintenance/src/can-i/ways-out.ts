@@ -29,11 +29,14 @@ export const waysOut = (situation: KnownSituation): readonly Action[] => {
         command: preflight('can-i', question.step, '--max'),
       }),
     ]
-  return [...remediesIn(situation, effect.blockers), ...acceptPause(situation)]
+  return [...listDistinctRemedies(situation, effect.blockers), ...acceptPause(situation)]
 }
 
 /** The remedies for these losses. Several losses can have the same one. */
-export const remediesIn = ({ parts }: KnownSituation, losses: readonly Loss[]): readonly Action[] => {
+export const listDistinctRemedies = (
+  { parts }: KnownSituation,
+  losses: readonly Loss[],
+): readonly Action[] => {
   const byText = new Map(losses.flatMap((loss) => remediesFor(parts, loss)).map((step) => [step.text, step]))
   return [...byText.values()]
 }

@@ -9,7 +9,7 @@ import type { Configuration } from '../read/read-configuration.ts'
 import { maxRefusals, sortOutRefused } from './refused-settings.ts'
 import { isName, isPublic, isSimple, withoutWholeValues } from '../read/secrets.ts'
 import type { Dump, ServerComplaint, Server } from './server.ts'
-import { byId, idOf, keyFor, type SettingPath, type Setting, type SettingsById } from '../read/setting.ts'
+import { byId, idOf, spellPath, type SettingPath, type Setting, type SettingsById } from '../read/setting.ts'
 import { notUnderstood, orElse } from '../read/launch.ts'
 import { startProblems } from './start-rules.ts'
 
@@ -138,12 +138,12 @@ const ignoredKey = (setting: Setting, candidates: readonly SettingPath[], values
   const [path, ...others] = candidates
   if (path === undefined) return problem({ details: ['No similar key was found.'] })
   if (others.length > 0) {
-    const keys = candidates.map((one) => keyFor(one, setting.form)).toSorted((a, b) => a.length - b.length)
+    const keys = candidates.map((one) => spellPath(one, setting.form)).toSorted((a, b) => a.length - b.length)
     const shown =
       keys.length > 3 ? [...keys.slice(0, 2), `the key in one of ${keys.length - 2} other tables`] : keys
     return problem({ details: [`Did you mean ${list(shown, 'or')}?`] })
   }
-  const meant = keyFor(path, setting.form)
+  const meant = spellPath(path, setting.form)
   const { applies, sentence } = instead(idOf(path), values)
   return problem({ meant, applies, details: [`Did you mean ${meant}? ${sentence}`] })
 }
@@ -161,7 +161,7 @@ const droppedKey = (
       details: [`It has no effect since Restate ${dropped.since}. ${advice}`],
     })
   if (dropped.instead === undefined) return [problem('Remove it.')]
-  const meant = keyFor(dropped.instead, setting.form)
+  const meant = spellPath(dropped.instead, setting.form)
   const { applies, sentence } = instead(idOf(dropped.instead), values)
   return [problem(`Use ${meant}. ${sentence}`, { meant, applies })]
 }

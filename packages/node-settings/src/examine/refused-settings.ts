@@ -3,7 +3,7 @@ import type { SettingProblem } from '../can-i/configure-report.ts'
 import { settingProblem } from '../can-i/examination.ts'
 import { isPublic, withoutValues } from '../read/secrets.ts'
 import type { Dump, ServerComplaint, Server } from './server.ts'
-import { isEmptyTable, keyFor, leafOf, type Setting, type SettingsById, tableOf } from '../read/setting.ts'
+import { isEmptyTable, spellPath, leafOf, type Setting, type SettingsById, tableOf } from '../read/setting.ts'
 
 /** The settings that the server refuses, and the others. */
 export interface Sorted {
@@ -126,7 +126,7 @@ const missingKey = (missing: string, table: readonly Setting[], any: Setting): S
   )
   const misspelled = table.find(({ path }) => leafOf(path) === nearest)
   const { key, file, line, form } = misspelled ?? table[0] ?? any
-  const needed = keyFor([...(isEmptyTable(any) ? any.path : any.path.slice(0, -1)), missing], form)
+  const needed = spellPath([...(isEmptyTable(any) ? any.path : any.path.slice(0, -1)), missing], form)
   return settingProblem('value-refused', `${key} is refused, because ${needed} is missing`, {
     key,
     file,

@@ -69,7 +69,7 @@ export const serverProgram = (
     write(files.variables, lines.join(''))
     const result = await run(dumpCommand(words, files), Object.fromEntries(variables))
     if (result.failed) {
-      const refusal = settings.length > 0 || source !== undefined ? refusalIn(result.stderr) : null
+      const refusal = settings.length > 0 || source !== undefined ? findServerRefusal(result.stderr) : null
       if (refusal === null) throw unusable(`failed: ${withoutValues(failure(result), settings)}`)
       return refusal
     }
@@ -103,7 +103,7 @@ export const serverProgram = (
 }
 
 /** The reason in the error output of the server; null if the command failed for another reason. */
-export const refusalIn = (stderr: string): ServerComplaint | null => {
+export const findServerRefusal = (stderr: string): ServerComplaint | null => {
   const [, loading, flag, panic] =
     /^\[RT0002\] [^:]+: ([^]*?)(?:\n\n|$(?![^]))|^error: (invalid value .*|a value is required .*)|panicked at .*\n(.*)/m.exec(
       stderr,

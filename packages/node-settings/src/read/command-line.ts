@@ -6,7 +6,7 @@ import {
   type SourcePlace,
   type Variable,
 } from './launch.ts'
-import { keyFor } from './setting.ts'
+import { spellPath } from './setting.ts'
 
 /** What shows whether a container runs the server. */
 export interface Container {
@@ -71,13 +71,13 @@ export const readServerFlags = (
       while (hasValue()) roles.push(...words.splice(0, 1))
     }
     const value = id === 'roles' ? JSON.stringify(roles.join(',').split(',')) : text
-    variables.set(id, { file, line, key: keyFor([id], 'variable'), text: value })
+    variables.set(id, { file, line, key: spellPath([id], 'variable'), text: value })
   }
   return { variables: [...variables.values()], switches: switches.filter((flag) => all.includes(flag)) }
 }
 
 /** Splits at spaces outside of quotes, and removes the quotes. Null for an open quote, and for escapes that tools read differently. */
-export const wordsOf = (text: string): readonly string[] | null => {
+export const splitWords = (text: string): readonly string[] | null => {
   const word = /(?:"(?:[^"\\]|\\["'\\])*"|'[^'\\]*'|\\["'\\]|[^ \t\n"'\\])+/g
   if (text.replaceAll(word, '').trim() !== '') return null
   return (text.match(word) ?? []).map((one) =>

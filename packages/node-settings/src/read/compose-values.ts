@@ -1,7 +1,7 @@
 import type { Located } from '@restate-preflight/config'
 import type { PreflightError } from '@restate-preflight/core'
 import { notUnderstood, openPart, pipeFrom, type SourcePlace, type Variable } from './launch.ts'
-import { matchesIn, textIn } from './settings-file.ts'
+import { matchesIn, readSettingsText } from './settings-file.ts'
 
 /** The variables that placeholders refer to. */
 export type ComposeVariables = ReadonlyMap<string, string | undefined>
@@ -44,16 +44,18 @@ export const interpolated = (value: Located, known: ComposeVariables): Located =
 /** Reads `.env` or an `env_file`. Unlike in a shell, a value without quotes runs to the end of its line. */
 export const dotEnvVariables = (file: string, known: ComposeVariables): readonly Variable[] => {
   const earlier = new Map(known)
-  return matchesIn(textIn(file), entry).flatMap(({ line, match: [whole, key, single, double, bare] }) => {
-    if (/^\s*(?:#|$)/.test(whole)) return []
-    if (key === undefined) throw needsCompose({ file, line }, 'expected NAME=VALUE')
-    const written =
-      double?.replaceAll(/\\([^])/g, (_, next: string) => (next === '"' ? next : unresolved)) ??
-      bare?.replace(/ #.*/, '').trim()
-    const text = single?.replaceAll("\\'", unresolved) ?? filledIn(written ?? `\${${key}}`, earlier)
-    if (!known.has(key)) earlier.set(key, text)
-    return { file, line, key, text }
-  })
+  return matchesIn(readSettingsText(file), entry).flatMap(
+    ({ line, match: [whole, key, single, double, bare] }) => {
+      if (/^\s*(?:#|$)/.test(whole)) return []
+      if (key === undefined) throw needsCompose({ file, line }, 'expected NAME=VALUE')
+      const written =
+        double?.replaceAll(/\\([^])/g, (_, next: string) => (next === '"' ? next : unresolved)) ??
+        bare?.replace(/ #.*/, '').trim()
+      const text = single?.replaceAll("\\'", unresolved) ?? filledIn(written ?? `\${${key}}`, earlier)
+      if (!known.has(key)) earlier.set(key, text)
+      return { file, line, key, text }
+    },
+  )
 }
 
 const entry =

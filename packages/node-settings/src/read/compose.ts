@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs'
 import { basename, join, posix } from 'node:path'
 import type { Located } from '@restate-preflight/config'
-import { type Container, readServerFlags, serversAmong, wordsOf } from './command-line.ts'
+import { type Container, readServerFlags, serversAmong, splitWords } from './command-line.ts'
 import {
   composeFix,
   dotEnvVariables,
@@ -25,7 +25,7 @@ import {
   type Variable,
 } from './launch.ts'
 import { shownPath } from './secrets.ts'
-import { documentsIn, stdin, textIn } from './settings-file.ts'
+import { documentsIn, stdin, readSettingsText } from './settings-file.ts'
 
 /** The servers of a Compose file and its overrides. All paths start at the first file. */
 export const composeLaunches = async (
@@ -83,8 +83,8 @@ const serversIn = (documents: readonly Located[]): readonly Service[] => {
       name,
       parts,
       image: each(parts, 'image').at(-1)?.text ?? '',
-      entrypoint: wordsIn(each(parts, 'entrypoint').at(-1)),
-      args: wordsIn(each(parts, 'command').at(-1)),
+      entrypoint: splitComposeCommand(each(parts, 'entrypoint').at(-1)),
+      args: splitComposeCommand(each(parts, 'command').at(-1)),
       keys: each(parts, 'environment').flatMap(
         ({ items, fields }) =>
           items?.map((item) => assignment(item.text ?? '', item).key) ?? [...(fields?.keys() ?? [])],
@@ -121,7 +121,7 @@ const refuseOverride = async ({ file, documents, known }: Project): Promise<void
     .flatMap((name) => ['yaml', 'yml'].map((ending) => nextTo(file, `${name}.override.${ending}`)))
     .filter((path) => existsSync(path))
   for (const path of overrides) {
-    const added = (await documentsIn(textIn(path), path)).map((one) => interpolated(one, known))
+    const added = (await documentsIn(readSettingsText(path), path)).map((one) => interpolated(one, known))
     const parts = serversIn([...documents, ...added]).flatMap((server) => server.parts)
     const change = [...relevant.flatMap((key) => each(parts, key)), ...sharedFiles(added)].find(
       (one) => one.file === path,
@@ -163,11 +163,11 @@ const launchOf = (service: Service, project: Project): Launch => {
 }
 
 /** Compose ends a command at an operator of the shell. */
-const wordsIn = (command: Located | undefined): readonly string[] => {
+const splitComposeCommand = (command: Located | undefined): readonly string[] => {
   const { items, fields, text = '' } = command ?? {}
   if (items !== undefined) return items.map((item) => item.text ?? unresolved)
   const isSimple = fields === undefined && !/[;&|<>`()]/.test(text.replaceAll(/"[^"]*"|'[^']*'/g, ''))
-  return (isSimple ? wordsOf(text) : null) ?? [...text.split(/[\s"']+/), unresolved]
+  return (isSimple ? splitWords(text) : null) ?? [...text.split(/[\s"']+/), unresolved]
 }
 
 const environmentOf = (environment: Located): readonly Variable[] => {

@@ -7,7 +7,7 @@ import { type Launch, nextTo, notUnderstood, orElse } from './launch.ts'
 import { noToml, readToml, type Toml } from './read-toml.ts'
 import { shownKey, shownPath } from './secrets.ts'
 import { byId, isEmptyTable } from './setting.ts'
-import { bytesOf, limits, pipedBytes, stdin, textOf } from './settings-file.ts'
+import { bytesOf, limits, pipedBytes, stdin, decodeSettings } from './settings-file.ts'
 
 /** What the user has written for one server, without the settings that a later one overrides. */
 export interface Configuration extends Toml, Pick<Launch, 'switches' | 'replicas' | 'image' | 'fix'> {
@@ -33,7 +33,7 @@ export const readConfigurations = async (
     if (name === undefined) continue
     const [file, bytes] =
       name === '-' ? [stdin, await pipedBytes(input ?? process.stdin)] : [name, bytesOf(name)]
-    const text = textOf(bytes)
+    const text = decodeSettings(bytes)
     const form = formOf(file, text, index === 0 ? 'toml' : 'variables')
     if (form === 'toml') toml = readToml(file, bytes)
     else inputs.push({ file, text, form })

@@ -51,7 +51,7 @@ export const pathOfVariable = (name: string): SettingPath =>
     .map((part) => part.replaceAll('_', '-'))
 
 /** How a path is written in the form of a setting. */
-export const keyFor = (path: SettingPath, form: Setting['form']): string =>
+export const spellPath = (path: SettingPath, form: Setting['form']): string =>
   form === 'toml' ? idOf(path) : `RESTATE_${path.join('__').replaceAll('-', '_').toUpperCase()}`
 
 /** Whether a setting is a table without keys. It can make the server refuse a file, but sets nothing. */

@@ -21,7 +21,7 @@ export const stdin = '(stdin)'
 export const limits: FileLimits = { kind: "Restate's settings", bytes: 256 * 1024, values: 1000 }
 
 /** The text of a file in any Unicode encoding, with LF at the end of its lines. */
-export const textOf = (bytes: Buffer): string => decodeText(bytes).replaceAll(/\r\n?/g, '\n')
+export const decodeSettings = (bytes: Buffer): string => decodeText(bytes).replaceAll(/\r\n?/g, '\n')
 
 /** @throws PreflightError RP1081, or RP1026 past the limit. */
 export const bytesOf = (file: string): Buffer => {
@@ -35,7 +35,7 @@ export const bytesOf = (file: string): Buffer => {
   throw pastLimit(file, limits, limits.bytes / 1024, 'KiB')
 }
 
-export const textIn = (file: string): string => textOf(bytesOf(file))
+export const readSettingsText = (file: string): string => decodeSettings(bytesOf(file))
 
 /** A rendered chart also contains other programs, so the limit is higher than for a file. */
 export const pipedBytes = async (
@@ -50,7 +50,7 @@ export const pipedBytes = async (
   }
   const bytes = Buffer.concat(pieces)
   // A command that fails prints nothing, which would be valid TOML.
-  if (!/^[ \t]*[^#\s]/m.test(textOf(bytes)))
+  if (!/^[ \t]*[^#\s]/m.test(decodeSettings(bytes)))
     throw notUnderstood(
       { file: stdin },
       'the input is empty',

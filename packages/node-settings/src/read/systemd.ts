@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { basename, isAbsolute, join, resolve } from 'node:path'
-import { readServerFlags, wordsOf } from './command-line.ts'
+import { readServerFlags, splitWords } from './command-line.ts'
 import {
   assignment,
   type Launch,
@@ -10,7 +10,7 @@ import {
   type Variable,
 } from './launch.ts'
 import { shownPath } from './secrets.ts'
-import { matchesIn, type Source, stdin, textIn } from './settings-file.ts'
+import { matchesIn, type Source, stdin, readSettingsText } from './settings-file.ts'
 
 /** Reads a unit with its drop-ins. As in systemd, files of variables override `Environment`, and an empty directive resets its list. */
 export const systemdLaunch = (sources: readonly Source[], file: string): Launch => {
@@ -25,7 +25,7 @@ export const systemdLaunch = (sources: readonly Source[], file: string): Launch 
   const files = named('EnvironmentFile').map(environmentFile)
   const notes = files.flatMap((one) => one.notes ?? [])
   const set = [...inUnit, ...files.flatMap((one) => one.variables)]
-  const unset = named('UnsetEnvironment').flatMap(wordsIn)
+  const unset = named('UnsetEnvironment').flatMap(splitDirective)
   const environment = set.filter(
     ({ key }) => !unset.includes(key) && !unset.includes(`${key}=${valueIn(set, key)}`),
   )
@@ -36,7 +36,7 @@ export const systemdLaunch = (sources: readonly Source[], file: string): Launch 
       'systemd refuses a second ExecStart',
       'Put an empty `ExecStart=` before this line.',
     )
-  const [program, ...words] = wordsIn(start)
+  const [program, ...words] = splitDirective(start)
   const args = /^[-+!]*:/.test(program ?? '')
     ? words
     : words.flatMap((word) => expanded({ ...start, value: word }, environment, notes.length > 0))
@@ -103,7 +103,7 @@ const ifValid = (variable: Variable): readonly Variable[] => {
 
 /** systemd drops the words that are not assignments, so the rest of a value with a space would be lost. */
 const assignmentsIn = (directive: Directive): readonly string[] => {
-  const words = wordsIn(directive)
+  const words = splitDirective(directive)
   if (words.some((word, index) => !word.includes('=') && /^RESTATE_\w+=/.test(words[index - 1] ?? '')))
     throw notUnderstood(
       directive,
@@ -113,8 +113,8 @@ const assignmentsIn = (directive: Directive): readonly string[] => {
   return words
 }
 
-const wordsIn = (directive: Directive): readonly string[] => {
-  const words = wordsOf(directive.value)
+const splitDirective = (directive: Directive): readonly string[] => {
+  const words = splitWords(directive.value)
   if (words === null)
     throw notUnderstood(directive, 'a quote is not closed, or an escape is not supported', correctIt)
   return words
@@ -123,7 +123,7 @@ const wordsIn = (directive: Directive): readonly string[] => {
 /** `$NAME` alone becomes any number of words, and `${NAME}` a part of one. systemd sets some variables itself. */
 const expanded = (word: Directive, variables: readonly Variable[], lacksFile: boolean): readonly string[] =>
   /^\$\w+$/.test(word.value)
-    ? wordsIn({
+    ? splitDirective({
         ...word,
         value:
           valueIn(variables, word.value.slice(1)) ??
@@ -146,7 +146,7 @@ const environmentFile = (directive: Directive): Launch => {
     )
   if (!isAbsolute(path))
     throw notUnderstood(directive, 'systemd ignores an EnvironmentFile without an absolute path', correctIt)
-  if (existsSync(path)) return { variables: systemdVariables({ file: path, text: textIn(path) }) }
+  if (existsSync(path)) return { variables: systemdVariables({ file: path, text: readSettingsText(path) }) }
   const reason = `the file ${shownPath(path)} was not found on this machine`
   if (path === directive.value) throw notUnderstood(directive, reason, passCopy)
   return { variables: [], notes: [`${directive.file}:${directive.line}: ${reason}, and was left out.`] }
@@ -161,7 +161,7 @@ const withDropIns = (sources: readonly Source[]): readonly Source[] => {
     .flatMap((folder) =>
       readdirSync(folder).flatMap((name) => (/^[^.].*\.conf$/.test(name) ? join(folder, name) : [])),
     )
-    .map((file) => ({ file, text: textIn(file) }))
+    .map((file) => ({ file, text: readSettingsText(file) }))
   const byName = new Map([...found, ...sources.filter(isDropIn)].map((one) => [basename(one.file), one]))
   return [
     ...sources.filter((one) => !isDropIn(one)),

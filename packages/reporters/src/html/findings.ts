@@ -10,7 +10,7 @@ import {
 import type { Report } from '@restate-preflight/engine'
 import { findingHistoryText } from '../finding-history.ts'
 import { findingTexts } from '../finding-text.ts'
-import { namesIn } from '../node-names.ts'
+import { nameClusterNodes } from '../node-names.ts'
 import { severityMarks } from '../screen/marks.ts'
 import { standingText } from '../standing.ts'
 import type { Summary } from '../summary/summary.ts'
@@ -108,7 +108,7 @@ export const findingCard = (
           ? null
           : html`<details>
               <summary>Evidence</summary>
-              ${evidenceTable(finding, namesIn(report))}
+              ${evidenceTable(finding, nameClusterNodes(report))}
             </details>`
       }
     </details>

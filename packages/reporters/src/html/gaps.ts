@@ -1,7 +1,7 @@
 import { counted } from '@restate-preflight/core'
 import { actionText } from '@restate-preflight/core/host'
 import { type CheckReport, isAwaited, type Report } from '@restate-preflight/engine'
-import { namesIn } from '../node-names.ts'
+import { nameClusterNodes } from '../node-names.ts'
 import { describeError, type Omission } from '../summary/omissions.ts'
 import type { Summary } from '../summary/summary.ts'
 import { stepList } from './findings.ts'
@@ -47,7 +47,7 @@ const checkTable = (unknown: readonly CheckReport[], report: Report): Markup =>
   )
 
 const errorTable = (report: Report): Markup => {
-  const name = namesIn(report)
+  const name = nameClusterNodes(report)
   return wideTable(
     'Connection errors and failed checks.',
     ['Code', 'Where', 'What happened', 'What to do'],

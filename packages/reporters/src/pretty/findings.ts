@@ -3,7 +3,7 @@ import type { Report } from '@restate-preflight/engine'
 import { standingOf } from '@restate-preflight/core/host'
 import { findingHistoryText } from '../finding-history.ts'
 import { findingTexts, plainStepParts, severityHint } from '../finding-text.ts'
-import { namesIn } from '../node-names.ts'
+import { nameClusterNodes } from '../node-names.ts'
 import { standingText } from '../standing.ts'
 import type { Summary } from '../summary/summary.ts'
 import { hanging, wrap } from '../screen/layout.ts'
@@ -110,7 +110,7 @@ const allTexts = (page: Page, report: Report, finding: Finding): Block => {
     ...findingTexts(finding, report, plainStepParts),
     ...evidence
       .slice(0, maxEvidence)
-      .map((item) => ['evidence', evidenceText(item, namesIn(report))] as const),
+      .map((item) => ['evidence', evidenceText(item, nameClusterNodes(report))] as const),
     ...(left > 0 ? [['evidence', `and ${left} more in the JSON report`] as const] : []),
   ].flatMap(([label, value, command = []]) => [
     ...labelled(page, label, value, indent),

@@ -1,6 +1,6 @@
 import type { Finding } from '@restate-preflight/core'
 import type { Report } from '@restate-preflight/engine'
-import { namesIn } from '../node-names.ts'
+import { nameClusterNodes } from '../node-names.ts'
 
 const maxTargets = 100
 
@@ -17,7 +17,7 @@ export const locationOf = ({ targets }: Finding, { cluster, run }: Pick<Report, 
     region: { startLine: 1, startColumn: 1, endLine: 1, endColumn: 1 },
   },
   logicalLocations: targets.slice(0, maxTargets).map(({ kind, id }) => ({
-    name: kind === 'node' ? namesIn({ cluster })(id) : id,
+    name: kind === 'node' ? nameClusterNodes({ cluster })(id) : id,
     kind,
     fullyQualifiedName: [clusterPart({ cluster, run }), kind, id].join('/'),
   })),

@@ -10,7 +10,7 @@ import {
 } from '@restate-preflight/engine'
 import { isCounted, loweringGrade, pluginOf } from '@restate-preflight/core/host'
 import type { ScreenMark } from '../screen/page.ts'
-import { namesIn } from '../node-names.ts'
+import { nameClusterNodes } from '../node-names.ts'
 import { firstOf } from '@restate-preflight/core/helpers'
 import { parseSkipCause } from '../skip-causes.ts'
 import { isStepRule } from './step-rule.ts'
@@ -124,7 +124,8 @@ const describeResults = (plugin: PluginReport, report: Report): readonly string[
   const unread = new Set(plugin.unreadNodes)
   if (report.checks.some(({ id, outOfReach }) => pluginOf(id) === plugin.name && outOfReach !== undefined))
     for (const { id } of nodesOutOfReach(report)) unread.add(id)
-  if (unread.size > 0) parts.push(`without ${list(firstOf([...unread].map(namesIn(report)), maxNodes))}`)
+  if (unread.size > 0)
+    parts.push(`without ${list(firstOf([...unread].map(nameClusterNodes(report)), maxNodes))}`)
   return parts.length === 0 ? ['its findings are waived'] : parts
 }
 

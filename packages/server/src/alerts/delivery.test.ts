@@ -9,7 +9,7 @@ import { afterRun } from './incidents.ts'
 import { noIncidents } from './state.ts'
 import { alertBodyOf } from './message.ts'
 import { joinedOutbox, memoryOutbox, type Outbox, storedOutbox } from './outbox.ts'
-import { receiversOf, wants } from './receivers.ts'
+import { createReceivers, wants } from './receivers.ts'
 import { retryAfterMs, send } from './send.ts'
 
 const watched = {
@@ -22,7 +22,7 @@ const watched = {
 const alert: Alert =
   afterRun(noIncidents, watched, await reportOf('shop', failing())).alerts[0]?.last ?? expect.unreachable()
 
-const receiverOf = (webhook: Webhook) => receiversOf([webhook])[0] ?? expect.unreachable()
+const receiverOf = (webhook: Webhook) => createReceivers([webhook])[0] ?? expect.unreachable()
 
 /** A delivery with one waiting alert. `turnAt` takes the time in seconds. */
 const delivery = (webhook: Webhook, given?: Outbox) => {

@@ -1,7 +1,7 @@
 import type { HistoryEvent, HistoryReport } from '@restate-preflight/engine'
 import { type History, historyReport, type StoredAlert } from '@restate-preflight/history'
 import type { LiveCluster } from '../live.ts'
-import { recordedOf } from '../timeline.ts'
+import { findRecordedCluster } from '../timeline.ts'
 import type { Alert } from './alert.ts'
 import { type IncidentSummary, summarizeIncident } from './incident-summary.ts'
 import { type AlertState, alertStateIn } from './state.ts'
@@ -85,7 +85,7 @@ export const readIncidentPast = async (
   cluster: LiveCluster,
   { since, until, alerts }: IncidentSummary,
 ): Promise<IncidentPast | null> => {
-  const recorded = await recordedOf(history, cluster)
+  const recorded = await findRecordedCluster(history, cluster)
   if (recorded === undefined) return null
   const start = Date.parse(since)
   const reportsOf = alerts[0].profile

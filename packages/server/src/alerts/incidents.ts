@@ -23,7 +23,7 @@ import {
   updateFromRecord,
 } from './incident-times.ts'
 import { isLull, type RecentOutage, trackOutages } from './relapses.ts'
-import { keysOf, shareOf, withHiddenProblems } from './share.ts'
+import { listReportedKeys, shareOf, withHiddenProblems } from './share.ts'
 import {
   type AlertState,
   type Incident,
@@ -165,7 +165,10 @@ const judged = (before: AlertState, watched: WatchedSchedule, report: Report, ru
     // The end of one incident must not say that a cluster with another one works.
     const described = next !== null || profile === earlyWarnings ? share.report : whole
     const news = alertContentOf(watched.cluster, described, waived, {
-      keys: next === null || share.condition === null ? problemsIn(described.findings) : told.flatMap(keysOf),
+      keys:
+        next === null || share.condition === null
+          ? problemsIn(described.findings)
+          : told.flatMap(listReportedKeys),
       stoppedPartitions: Math.max(0, ...told.map(({ stoppedPartitions }) => stoppedPartitions)),
     })
     const content = withUnrecovered(news, described, { ...watched, reported: open, recent: run.recent })
@@ -268,6 +271,7 @@ const staysOpen = (
 ): boolean => {
   const why = whyOverlooked(report, open)
   if (why === null || change === 'worse') return false
-  const hasNews = condition !== null && keysOf(condition).some((key) => !keysOf(open).includes(key))
+  const hasNews =
+    condition !== null && listReportedKeys(condition).some((key) => !listReportedKeys(open).includes(key))
   return !hasNews && (why === 'unread' || suspicion === undefined)
 }

@@ -12,7 +12,7 @@ export interface Receiver extends Webhook {
   readonly target: URL
 }
 
-export const receiversOf = (webhooks: readonly Webhook[]): readonly Receiver[] =>
+export const createReceivers = (webhooks: readonly Webhook[]): readonly Receiver[] =>
   webhooks.map((webhook) => {
     const target = new URL(webhook.url)
     if (webhook.format === 'alertmanager')

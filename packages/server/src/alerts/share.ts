@@ -27,9 +27,9 @@ export interface Reported {
  * Findings that do not fail that schedule are never left to it, and neither is what has been reported already.
  */
 export const shareOf = (report: Report, { own, others, failsSoon }: Reported): ScheduleShare => {
-  const known = own === null ? [] : keysOf(own)
+  const known = own === null ? [] : listReportedKeys(own)
   const isKnown = (key: string): boolean => known.includes(key)
-  const taken = new Set(others.flatMap(keysOf).filter((key) => !isKnown(key)))
+  const taken = new Set(others.flatMap(listReportedKeys).filter((key) => !isKnown(key)))
   const isFree = (key: string): boolean => !taken.has(key)
   const { impact, nodes } = report.cluster
   const hasOutage = impact.problem !== null
@@ -71,7 +71,7 @@ export const withHiddenProblems = (
 }
 
 /** Everything that a condition reports. */
-export const keysOf = ({ problems, outages = [], isBlind }: AlertCondition): readonly string[] => [
+export const listReportedKeys = ({ problems, outages = [], isBlind }: AlertCondition): readonly string[] => [
   ...problems,
   ...outages,
   ...(isBlind ? [noContactKey] : []),

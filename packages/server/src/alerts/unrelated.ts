@@ -15,7 +15,7 @@ import {
   waivedProblems,
 } from './condition.ts'
 import { findEnd } from './incident-times.ts'
-import { keysOf } from './share.ts'
+import { listReportedKeys } from './share.ts'
 import { type AlertState, type Incident, incidentOf } from './state.ts'
 
 /** The name of that schedule in the stored state. Alerts have the profile of the run instead. */
@@ -34,7 +34,7 @@ export const setServicesAside = (state: AlertState, profile: string): AlertState
 /** Whether a run of the first schedule has found a problem that is not about services. */
 export const hasClusterProblem = (report: Report): boolean => {
   const condition = alertConditionOf(selectPart(report, 'cluster'))
-  return condition !== null && keysOf(condition).length > 0
+  return condition !== null && listReportedKeys(condition).length > 0
 }
 
 /** Whether the problems of services in a run belong to an incident of their own. */
@@ -90,7 +90,7 @@ export const isUnrelated = (
   report: Report,
   isSuspected: boolean,
 ): boolean => {
-  const [before, current] = [listKeys(incident), keysOf(now)]
+  const [before, current] = [listKeys(incident), listReportedKeys(now)]
   const shared = before.filter((key) => current.includes(key))
   if (before.length === 0 || current.length === 0) return false
   if (incident.condition === null) return shared.length === 0
@@ -111,7 +111,7 @@ export const isUnrelated = (
 }
 
 const listKeys = ({ condition, waived }: Incident): readonly string[] =>
-  condition === null ? waived : keysOf(condition)
+  condition === null ? waived : listReportedKeys(condition)
 
 /** For the key of a problem or an outage, and for the ID of a check. */
 const isOfServices = (key: string): boolean => isServiceOutage(key) || pluginOf(key) === 'services'

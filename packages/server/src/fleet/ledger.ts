@@ -1,5 +1,5 @@
 import type { Decision, FleetParts, NewAlert, Watch } from '@restate-preflight/history'
-import { type Outlines, receiversIn } from './outline.ts'
+import { type Outlines, listFleetReceivers } from './outline.ts'
 import { type Alert, changeWordOf, titleOf } from '../alerts/alert.ts'
 import { type AlertState, alertStateIn, type Transition } from '../alerts/state.ts'
 
@@ -54,7 +54,7 @@ export const alertLedger = async ({ watch, outlines, sendFromMemory, log }: Ledg
     alerts.map(({ last, peak }) => ({
       id: last.id,
       body: last,
-      receivers: receiversIn(all, last.cluster, peak),
+      receivers: listFleetReceivers(all, last.cluster, peak),
     }))
   const remember = (cluster: string, { state, alerts }: Transition, unsaved: Remembered['unsaved']) => {
     remembered.set(cluster, { state, unsaved })

@@ -37,11 +37,15 @@ export const profilesIn = (outlines: Outlines, key: string): readonly string[] =
 ]
 
 /** The age from which the result of a cluster is outdated. Another worker may check it less often than this one would. */
-export const maxAgeIn = (outlines: Outlines, key: string): number =>
+export const findFleetMaxAge = (outlines: Outlines, key: string): number =>
   Math.max(0, ...versionsOf(outlines, key).map(({ maxAgeMs }) => maxAgeMs))
 
 /** The IDs of the receivers to which any worker would send the alerts of an incident with this highest severity. */
-export const receiversIn = (outlines: Outlines, cluster: string, peak: Severity): readonly string[] => [
+export const listFleetReceivers = (
+  outlines: Outlines,
+  cluster: string,
+  peak: Severity,
+): readonly string[] => [
   ...new Set(
     outlines.flatMap(({ receivers }) =>
       receivers.filter((one) => wants(one, cluster, peak)).map(({ id }) => id),

@@ -1,9 +1,9 @@
 import type { FleetParts } from '@restate-preflight/history'
 import { describe, expect, it } from 'vitest'
 import type { Task } from '../task.ts'
-import { clustersIn, maxAgeIn, profilesIn, receiversIn } from './outline.ts'
+import { clustersIn, findFleetMaxAge, profilesIn, listFleetReceivers } from './outline.ts'
 import { isAbandoned, queuesFor } from './queues.ts'
-import { afterLeaving, configurationOf, membersIn, withPresence } from './roster.ts'
+import { afterLeaving, configurationOf, rankFleetMembers, withPresence } from './roster.ts'
 import { differenceAmong, workersOf, wrongClocksAmong } from './workers.ts'
 
 interface Worker {
@@ -43,9 +43,10 @@ const database = () => {
         }
     },
     stop: ({ id }: Worker) => void (stored = afterLeaving(stored, id)),
-    members: () => membersIn(stored),
-    outlines: () => membersIn(stored).map(({ configuration }) => configuration),
-    queues: (worker: Worker) => Object.fromEntries(queuesFor(worker.id, membersIn(stored), tasksOf(worker))),
+    members: () => rankFleetMembers(stored),
+    outlines: () => rankFleetMembers(stored).map(({ configuration }) => configuration),
+    queues: (worker: Worker) =>
+      Object.fromEntries(queuesFor(worker.id, rankFleetMembers(stored), tasksOf(worker))),
   }
 }
 
@@ -73,8 +74,8 @@ describe('during an update', () => {
       ['newer', 'old'],
       ['old'],
     ])
-    expect(maxAgeIn(outlines, 'same')).toBe('newer'.length)
-    expect(receiversIn(outlines, 'added', 'low')).toEqual(['newer', 'old'])
+    expect(findFleetMaxAge(outlines, 'same')).toBe('newer'.length)
+    expect(listFleetReceivers(outlines, 'added', 'low')).toEqual(['newer', 'old'])
   })
 
   it('the worker that differs is named', () => {
@@ -144,5 +145,5 @@ it('names the workers whose clock is wrong', () => {
 })
 
 it('replaces a damaged roster', () => {
-  expect(membersIn({ workers: { version: 1, entries: 7 }, configurations: 'x' })).toEqual([])
+  expect(rankFleetMembers({ workers: { version: 1, entries: 7 }, configurations: 'x' })).toEqual([])
 })

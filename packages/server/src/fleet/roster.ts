@@ -97,7 +97,7 @@ export const afterLeaving = (stored: FleetParts, id: string): Roster => {
 }
 
 /** The members in the order in which their configurations count: the active ones first, and of these the newest. */
-export const membersIn = (stored: FleetParts): readonly FleetMember[] => {
+export const rankFleetMembers = (stored: FleetParts): readonly FleetMember[] => {
   const { workers, configurations } = rosterIn(stored)
   return workers.entries
     .flatMap(({ configuration: id, silentMs, ...entry }) => {

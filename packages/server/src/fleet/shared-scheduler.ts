@@ -6,7 +6,7 @@ import type { Scheduler, Task } from '../task.ts'
 import type { JobQueue, QueuedTask } from './job-queue.ts'
 import { isAbandoned, queuesFor } from './queues.ts'
 import { reportFollower } from './report-follower.ts'
-import { afterLeaving, configurationOf, type FleetMember, membersIn, withPresence } from './roster.ts'
+import { afterLeaving, configurationOf, type FleetMember, rankFleetMembers, withPresence } from './roster.ts'
 import type { SchedulerHost } from './scheduler-host.ts'
 import { firstDelayMs, nextTurnAt, resumedDelayMs } from './turns.ts'
 
@@ -49,7 +49,7 @@ export const sharedScheduler = ({ url, labels }: Worker, host: SchedulerHost): S
     // A reload can replace both at any time.
     const [queued, reported] = [tasks, configuration]
     const presence = { id, name, labels, clockAheadMs: clock.aheadMs() }
-    const members = membersIn(
+    const members = rankFleetMembers(
       await history.watch.changeFleet((fleet) => withPresence(fleet, presence, reported, clock.now())),
     )
     await host.onMembers(members)

@@ -5,7 +5,7 @@ import type { WorkerSummary } from '../fleet/workers.ts'
 import type { LiveCluster } from '../live.ts'
 import { access } from './access.ts'
 import { dashboard, type DashboardInput } from './dashboard.ts'
-import { positionIn, type Records, timelinePageIn } from './records.ts'
+import { parseListPosition, type Records, timelinePageIn } from './records.ts'
 
 export interface AppInput extends DashboardInput {
   /** For the API, which waits for the history as long as its queries may take. */
@@ -63,7 +63,7 @@ export const createApp = (input: AppInput): Hono => {
   app.get('/api/workers', (context) => context.json(input.workers()))
   app.get('/api/alerts', async (context) => {
     const { cluster, before } = context.req.query()
-    const list = await records.alerts(cluster, positionIn(before), maxAlerts)
+    const list = await records.alerts(cluster, parseListPosition(before), maxAlerts)
     return list === null ? context.json({ error: 'the history cannot be read' }, 503) : context.json(list)
   })
   app.get('/api/events', (context) =>

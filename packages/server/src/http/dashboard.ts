@@ -19,7 +19,7 @@ import { servicePage } from '../dashboard/service.ts'
 import type { LiveCluster, LiveClusters } from '../live.ts'
 import type { Setup } from '../setup.ts'
 import type { ClusterSummary } from '../summary.ts'
-import { positionIn, type Records, timelinePageIn } from './records.ts'
+import { parseListPosition, type Records, timelinePageIn } from './records.ts'
 import { storePage } from '../dashboard/store.ts'
 
 export interface DashboardInput extends Pick<Setup, 'explain'> {
@@ -91,13 +91,17 @@ export const dashboard = (input: DashboardInput): Hono => {
   })
   app.get('/alerts', async (context) => {
     const { cluster, before } = context.req.query()
-    const list = await records.alerts(cluster, positionIn(before), limits.alerts)
+    const list = await records.alerts(cluster, parseListPosition(before), limits.alerts)
     if (list === null) return context.html(shown(missingPage(...missing.history)), 503)
     return context.html(shown(alertsPage(list, cluster, summaryOf(cluster))))
   })
   app.get('/incidents', async (context) => {
     const { cluster, before } = context.req.query()
-    const list = await records.incidents({ cluster, before: positionIn(before), limit: limits.incidents })
+    const list = await records.incidents({
+      cluster,
+      before: parseListPosition(before),
+      limit: limits.incidents,
+    })
     if (list === null) return context.html(shown(missingPage(...missing.history)), 503)
     return context.html(shown(incidentsPage(list, cluster, summaryOf(cluster))))
   })

@@ -19,7 +19,7 @@ import type { AlertList } from '../dashboard/alerts.ts'
 import type { LiveCluster } from '../live.ts'
 import { type ServicePast, servicePastOf } from '../service-past.ts'
 import { maxAgeOf, type WatchedCluster } from '../setup.ts'
-import { type Past, pastOf, type DashboardTimeline, timelineOf } from '../timeline.ts'
+import { type Past, findPast, type DashboardTimeline, timelineOf } from '../timeline.ts'
 import { type StorePast, storePastOf } from '../store-past.ts'
 
 /** What pages and API read from the history. If it cannot be read, they still show the last check, and a notice has the reason. */
@@ -61,7 +61,7 @@ export const timelinePageIn = ({
 }
 
 /** The position in a list of alerts or incidents that a query asks for. */
-export const positionIn = (before: string | undefined): number | undefined =>
+export const parseListPosition = (before: string | undefined): number | undefined =>
   /^\d{1,9}$/u.test(before ?? '') ? Number(before) : undefined
 
 export const recordsIn = (
@@ -81,7 +81,7 @@ export const recordsIn = (
   return {
     past: async (cluster) => {
       const past =
-        pasts.get(cluster) ?? (await pastOf(history, cluster, spanOf(cluster, dayMs)).catch(unreadable))
+        pasts.get(cluster) ?? (await findPast(history, cluster, spanOf(cluster, dayMs)).catch(unreadable))
       if (past !== null) pasts.set(cluster, past)
       return past
     },

@@ -1,7 +1,7 @@
 import { instantOf } from '@restate-preflight/core/host'
 import { noIncidents } from '../alerts/state.ts'
 import { onlyProfiles, whenOutdated } from '../alerts/without-run.ts'
-import { clustersIn, maxAgeIn, profilesIn } from '../fleet/outline.ts'
+import { clustersIn, findFleetMaxAge, profilesIn } from '../fleet/outline.ts'
 import type { WatchedCluster } from '../setup.ts'
 import { changeAlerts, keepState, describeSchedule } from './alert-changes.ts'
 import type { TaskContext } from './task-context.ts'
@@ -14,7 +14,7 @@ export const reportOutdated = async (
 ): Promise<void> => {
   const { live, clock } = context
   for (const cluster of clusters) {
-    const maxAgeMs = maxAgeIn(context.outlines(), cluster.key)
+    const maxAgeMs = findFleetMaxAge(context.outlines(), cluster.key)
     if (Math.min(live.ageOf(cluster.name), activeMs) <= maxAgeMs) continue
     const checkedAt = live.get(cluster.name)?.report?.run.endedAt ?? instantOf(clock.now() - activeMs)
     await changeAlerts(context, cluster.key, (state, outlines) => {

@@ -3,7 +3,7 @@ import * as Flags from '@oclif/core/flags'
 import { PreflightError } from '@restate-preflight/core'
 import { listCallIds, showCalls } from '@restate-preflight/engine'
 import { printable } from '@restate-preflight/reporters/formats'
-import { selectionFlags, selectionIn } from './selection-flags.ts'
+import { selectionFlags, parseSelection } from './selection-flags.ts'
 import { ownShell } from '../../connect/admin-token.ts'
 import { forDeployments } from '../../connect/for-deployments.ts'
 import { configFlags, connectionFlags, formatFlag, outputFlags } from '../../flags/flags.ts'
@@ -70,7 +70,7 @@ Exit codes: 0 the calls were read, 2 unknown service or handler, 3 they could no
 
   override async run(): Promise<void> {
     const { flags, argv } = await this.parse(Calls)
-    const selection = selectionIn(argv as string[], flags)
+    const selection = parseSelection(argv as string[], flags)
     const lists = flags.ids || flags.summary
     const misplaced = (
       lists ? ['from', 'output'] : [...Object.keys(selectionFlags), 'children', 'quiet']

@@ -104,7 +104,7 @@ type SelectionFlags = Partial<
  * The calls that the arguments and flags select.
  * @throws PreflightError RP1007
  */
-export const selectionIn = (names: readonly string[], flags: SelectionFlags): CallQuery => {
+export const parseSelection = (names: readonly string[], flags: SelectionFlags): CallQuery => {
   const { failing = false, hanging = false, before, after, 'idle-since': idleSince } = flags
   if (!failing && (flags.code !== undefined || flags['or-paused'] === true))
     throw invalid(`--${flags.code === undefined ? 'or-paused' : 'code'} needs --failing.`)

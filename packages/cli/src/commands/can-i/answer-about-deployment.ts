@@ -11,12 +11,12 @@ import { type SnapshotSource, systemClock } from '@restate-preflight/engine'
 import { adminOptionsOf } from '../../connect/admin-options.ts'
 import type { ClusterFlags } from '../../flags/cluster-flags.ts'
 import { startRun } from '../../running/command-run.ts'
-import { durationOf, namesIn } from '../../flags/flag-values.ts'
+import { durationOf, splitNames } from '../../flags/flag-values.ts'
 import { gatewayOf } from '../../connect/gateway.ts'
 import { ciFormatNames, finishForCi } from '../../reports/ci-outputs.ts'
 import { parseOutputs } from '../../output/outputs.ts'
 import { copyAt, replayConnections } from './replay-input.ts'
-import { customChecksOf } from './custom-checks.ts'
+import { planCustomChecks } from './custom-checks.ts'
 import type { DeploymentFlags } from '../../flags/deployment-flags.ts'
 import type { QuestionWithReads } from './deployment-question.ts'
 
@@ -39,7 +39,7 @@ export const answerAboutDeployment = async (
   const copy = replayOn === undefined ? undefined : copyAt(replayOn, flags['extra-header'])
   const outputs = parseOutputs(flags.output ?? [], ciFormatNames)
   const waitMs = durationOf('wait', flags.wait, '5m') ?? 0
-  const custom = await customChecksOf(loaded, settings, question.step !== 'register')
+  const custom = await planCustomChecks(loaded, settings, question.step !== 'register')
   using run = startRun(flags, settings, { prepared: custom, timeoutMs: settings.timeoutMs + waitMs })
   await using cluster = await run.open()
   await using gateway = await gatewayOf(settings)
@@ -54,7 +54,7 @@ export const answerAboutDeployment = async (
     tool,
     source: { live: true, collect },
     question: {
-      accept: namesIn(flags.accept),
+      accept: splitNames(flags.accept),
       ...question,
       ...(custom && { checks: custom.checks, waivers: custom.waivers }),
     },

@@ -7,7 +7,7 @@ import {
   selectCluster,
   type Waiver,
 } from '@restate-preflight/engine'
-import { customChecksIn, enforcesCustomChecks } from '../../plugins/custom-plugins.ts'
+import { listCustomChecks, enforcesCustomChecks } from '../../plugins/custom-plugins.ts'
 import { prepare, waiversOf } from '../../plugins/prepare.ts'
 
 export interface PreparedCustomChecks {
@@ -22,7 +22,7 @@ export interface PreparedCustomChecks {
  * The enabled checks of the plugins in the configuration, whatever the profile selects. Null if there are only built-in plugins.
  * @throws PreflightError The errors of `prepare` and `waiversOf`.
  */
-export const customChecksOf = async (
+export const planCustomChecks = async (
   loaded: LoadedConfig,
   settings: Settings,
   isRemoval: boolean,
@@ -49,7 +49,7 @@ const load = async (
     { forStep: true },
   )
   const { plugins, collectors, plan } = prepared
-  const custom = new Set(customChecksIn(plugins))
+  const custom = new Set(listCustomChecks(plugins))
   // A removal only runs checks of the step, which cannot be waived.
   const waivers = isRemoval ? undefined : await waiversOf(loaded, settings, plugins)
   return {

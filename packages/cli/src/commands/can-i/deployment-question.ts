@@ -18,7 +18,7 @@ import {
   type DeploymentQuestion,
   generalConsequences,
 } from '@restate-preflight/deployments'
-import { namesIn, durationOf } from '../../flags/flag-values.ts'
+import { splitNames, durationOf } from '../../flags/flag-values.ts'
 import type { DeploymentFlags } from '../../flags/deployment-flags.ts'
 
 /** A question for the engine, and what to read for it. Only the reads contain secrets. */
@@ -93,7 +93,7 @@ export const askToRegister = (
 }
 
 const acceptedIn = (values: readonly string[]): readonly string[] => {
-  const names = namesIn(values)
+  const names = splitNames(values)
   const invalid = names.find(
     (name) =>
       !generalConsequences.includes(name) &&

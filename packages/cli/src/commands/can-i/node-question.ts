@@ -6,7 +6,7 @@ import { systemClock } from '@restate-preflight/engine'
 import type { Step } from '@restate-preflight/maintenance'
 import { PreflightCommand } from '../../running/base-command.ts'
 import { startRun } from '../../running/command-run.ts'
-import { durationOf, namesIn } from '../../flags/flag-values.ts'
+import { durationOf, splitNames } from '../../flags/flag-values.ts'
 import { kubernetesOf } from '../../connect/gateway.ts'
 import { ciFormatNames, finishForCi } from '../../reports/ci-outputs.ts'
 import { parseOutputs } from '../../output/outputs.ts'
@@ -93,7 +93,7 @@ export abstract class NodeQuestion extends PreflightCommand {
       nodes: { names, zone: flags.zone, kubeNode },
       to,
       downtimeMs,
-      accepted: namesIn(flags.accept),
+      accepted: splitNames(flags.accept),
       withLargest: flags.max,
       waitMs,
       signal,

@@ -13,7 +13,7 @@ import type { Settings } from '@restate-preflight/config'
 import { parseAnyReport } from '../../stored/files.ts'
 import type { Judging } from '../../check/judging.ts'
 import type { Progress } from '../../output/progress.ts'
-import { openSource, readSourceText, recordingIn, withSettings } from '../../connect/source.ts'
+import { openSource, readSourceText, parseSavedSnapshot, withSettings } from '../../connect/source.ts'
 import { withLocalNode } from '../../connect/with-nodes.ts'
 
 export interface SideContext {
@@ -44,7 +44,7 @@ export const readSide = async (word: string, context: SideContext): Promise<Comp
       contents: null,
     }
   }
-  const recording = await recordingIn(text, word)
+  const recording = await parseSavedSnapshot(text, word)
   return {
     name: `the snapshot ${word} from ${secondOf(recording.takenAt)}`,
     kind: 'snapshot',

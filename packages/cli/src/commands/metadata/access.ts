@@ -30,4 +30,4 @@ export const advised = (error: ErrorRecord, { snapshot }: Pick<MetadataReader, '
 const stateOf = derived((snapshot: Snapshot) => lifecycleOf(snapshot).state)
 
 /** A node as reports show it. */
-export const nodeIn = ({ key, name, address }: MetadataNode): MetadataNode => ({ key, name, address })
+export const describeNode = ({ key, name, address }: MetadataNode): MetadataNode => ({ key, name, address })

@@ -8,7 +8,7 @@ import {
   nodesInContents,
   reportSchemaVersion,
 } from '@restate-preflight/engine'
-import { advised, nodeIn } from './access.ts'
+import { advised, describeNode } from './access.ts'
 import { dropBody } from './get.ts'
 import type { OperandContents } from './operands.ts'
 
@@ -26,7 +26,7 @@ export const diffReport = (
     registry,
   })
   const nodes =
-    reader?.nodes.map(nodeIn) ?? [before, after].flatMap(({ contents }) => nodesInContents(contents))
+    reader?.nodes.map(describeNode) ?? [before, after].flatMap(({ contents }) => nodesInContents(contents))
   const compressed = findCompressed(keys, before, after)
   return {
     schemaVersion: reportSchemaVersion,

@@ -1,6 +1,6 @@
 import { codecName } from '@restate-preflight/cluster'
 import { errorRecord, type ErrorRecord, facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { errorCodes, factOf, keysOf, lifecycleOf } from '@restate-preflight/core/host'
+import { errorCodes, factOf, listMetadataKeys, lifecycleOf } from '@restate-preflight/core/host'
 import { codecs, type Json } from '@restate-preflight/core/model'
 import {
   contentsOfSnapshot,
@@ -12,7 +12,7 @@ import {
   type SnapshotSource,
 } from '@restate-preflight/engine'
 import { everyRunReads } from '@restate-preflight/engine/parts'
-import { advised, nodeIn } from './access.ts'
+import { advised, describeNode } from './access.ts'
 import { absentKey, undecodableKey } from './get.ts'
 
 /** IDs of the facts needed to list all keys. The advice for errors depends on the state of the metadata servers. */
@@ -45,7 +45,7 @@ export const listReportOf = (snapshot: Snapshot): MetadataListReport => {
   return {
     schemaVersion: reportSchemaVersion,
     ...(state === 'unprovisioned' && { beforeProvisioning: { because, nextSteps } }),
-    keys: keysOf(table).map((key) => rowOf(key, snapshot, contents)),
+    keys: listMetadataKeys(table).map((key) => rowOf(key, snapshot, contents)),
     withoutEpochs:
       table === undefined
         ? 'The epoch keys are not listed because the partition table could not be read.'
@@ -90,7 +90,7 @@ const rowOf = (key: string, snapshot: Snapshot, contents: MetadataContents): Met
     modifiedAt: value.failure === null ? (contents.get(key)?.modifiedAt ?? null) : null,
   }
   return {
-    reading: { ...asked, node: node === undefined ? null : nodeIn(node), readAt },
+    reading: { ...asked, node: node === undefined ? null : describeNode(node), readAt },
     summary,
     error: value?.notUnpacked === 'too-large' ? errorRecord('RP5010', { target: key }) : null,
   }

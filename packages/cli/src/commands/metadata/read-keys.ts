@@ -1,6 +1,6 @@
 import type { MetadataReader, MetadataRead } from '@restate-preflight/cluster'
 import type { PartitionTable } from '@restate-preflight/core/model'
-import { keysOf, wellKnownKeys } from '@restate-preflight/core/host'
+import { listMetadataKeys, wellKnownKeys } from '@restate-preflight/core/host'
 
 /** Reads the given keys from the store, or all keys if none is given. */
 export const readKeys = async (
@@ -17,7 +17,7 @@ const readAll = async (reader: MetadataReader): Promise<readonly MetadataRead[]>
   const first = await read('partition_table')
   const table = tableOf(first)
   // If the metadata store does not answer, reading more keys would only take time.
-  const keys = first.status === 'unread' ? [...wellKnownKeys] : keysOf(table)
+  const keys = first.status === 'unread' ? [...wellKnownKeys] : listMetadataKeys(table)
   return first.status === 'unread'
     ? keys.map((key): MetadataRead => ({ ...first, reading: { ...first.reading, key } }))
     : Promise.all(keys.map(async (key) => (key === 'partition_table' ? first : read(key))))

@@ -10,7 +10,7 @@ import {
   reportSchemaVersion,
   type VersionRow,
 } from '@restate-preflight/engine'
-import { advised, nodeIn } from './access.ts'
+import { advised, describeNode } from './access.ts'
 
 /** Asks each node what it has cached, and then the store for the version of each key through each node. */
 export const versionsReport = async (
@@ -36,7 +36,7 @@ export const versionsReport = async (
   return {
     schemaVersion: reportSchemaVersion,
     takenAt,
-    nodes: reader.nodes.map(nodeIn),
+    nodes: reader.nodes.map(describeNode),
     keys: rows,
     members: reader.nodes.flatMap(memberRow),
     error: error === null ? null : advised(error, reader),

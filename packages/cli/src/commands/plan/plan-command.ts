@@ -3,7 +3,7 @@ import type { InferredFlags } from '@oclif/core/interfaces'
 import type { Settings } from '@restate-preflight/config'
 import { dayMs } from '@restate-preflight/core/host'
 import { startRun } from '../../running/command-run.ts'
-import { durationOf, namesIn } from '../../flags/flag-values.ts'
+import { durationOf, splitNames } from '../../flags/flag-values.ts'
 import { configFlags, connectionFlags, outputFlags, recordFlags, repeatable } from '../../flags/flags.ts'
 import { parseOutputs } from '../../output/outputs.ts'
 import type { Prepared } from '../../plugins/prepare.ts'
@@ -73,7 +73,7 @@ export const planCommand = async (
     command: flags.run,
     waitMs: durationOf('wait', flags.wait, '5m') ?? defaultWaitMs,
     downtimeMs: durationOf('downtime', flags.downtime, '2m'),
-    accepted: namesIn(flags.accept),
+    accepted: splitNames(flags.accept),
     stateFile: flags.state,
   })
   const { planPretty } = await import('@restate-preflight/maintenance')

@@ -6,7 +6,7 @@ import type { Report, StatusReport } from '@restate-preflight/engine'
 import { type History, historyReader } from '@restate-preflight/history'
 import type { Schedule } from '@restate-preflight/server'
 import { checkCluster } from '../../check/check-cluster.ts'
-import { clusterFlagsFor } from '../../flags/cluster-flags.ts'
+import { buildClusterFlags } from '../../flags/cluster-flags.ts'
 import { recorderIn } from '../../history/recorder.ts'
 import { shareLastRun } from '../../history/shared-run.ts'
 import { printNotice } from '../../output/notices.ts'
@@ -15,7 +15,7 @@ import { limitedSignal } from '../../processes/limited-signal.ts'
 import { openOrExplain } from '../../connect/open-or-explain.ts'
 import { type Prepared, waiversOf } from '../../plugins/prepare.ts'
 import { onSameCluster } from '../../advice/same-cluster.ts'
-import { statusIn } from '../status/open.ts'
+import { buildSnapshotStatus } from '../status/open.ts'
 
 interface ScheduleInput extends Rhythm {
   readonly settings: Settings
@@ -74,7 +74,7 @@ export const createSchedule = (input: ScheduleInput): Schedule => {
         signal,
         // Without a pause, the report follows immediately.
         onPause: (snapshot) =>
-          onStatus(completed(statusIn(snapshot, settings, { tool, withStore: false, signal }))),
+          onStatus(completed(buildSnapshotStatus(snapshot, settings, { tool, withStore: false, signal }))),
       })
       await shareLastRun(history, settings, recording).catch(warnAboutSharing)
       if (report.cluster.fingerprint !== null) hourWithTrimPoints = hour
@@ -103,4 +103,4 @@ const variantOf = ({ settings, loaded, prepared, selection, tool }: ScheduleInpu
 export const completerOf =
   (settings: Settings) =>
   <R extends Report | StatusReport>(report: R): R =>
-    onSameCluster(report, clusterFlagsFor(settings), { ...settings, isServed: true })
+    onSameCluster(report, buildClusterFlags(settings), { ...settings, isServed: true })

@@ -96,7 +96,7 @@ const readStatus = (
 }
 
 /** The state of the cluster and its nodes in a snapshot. */
-export const statusIn = (
+export const buildSnapshotStatus = (
   snapshot: Snapshot,
   { profile, cluster }: Settings,
   { tool, withStore, signal }: Pick<StatusContext, 'tool' | 'withStore' | 'signal'>,

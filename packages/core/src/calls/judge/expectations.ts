@@ -8,7 +8,7 @@ import {
   groupsIn,
   hasSucceeded,
   isOpen,
-  periodsOf,
+  divideIntoPeriods,
   quantileSeconds,
   orderCalls,
 } from './series.ts'
@@ -162,7 +162,7 @@ const learnPolling = (successes: readonly CallGroup[]): number => {
   // Calls that poll end late, so the newest successes are only the quick ones.
   const newest = Math.min(thresholds.timeoutFactor * longest(retried), startedAgo(...retried).newest)
   const series = orderCalls(successes, 'started').filter(({ ageSeconds }) => ageSeconds >= newest)
-  const periods = periodsOf(counting(series, wasRetried), 'past')
+  const periods = divideIntoPeriods(counting(series, wasRetried), 'past')
   // A few calls can find at once what others poll for.
   const long = periods.filter(({ calls }) => calls >= thresholds.minBaselineCalls)
   const ordinary = long.length === 0 ? periods : ordinaryPeriods(long)

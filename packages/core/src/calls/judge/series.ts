@@ -103,7 +103,7 @@ const levels = [0.0005, 0.01, 0.03, 0.06, 0.12, 0.2, 0.3, 0.4, 0.5, 0.65, 0.8, 0
 )
 
 /** Divides a series into the periods that explain it best, with the Viterbi algorithm. */
-export const periodsOf = (
+export const divideIntoPeriods = (
   series: readonly CountedSlice[],
   time: 'past' | 'present',
 ): readonly SteadyPeriod[] => {

@@ -8,7 +8,7 @@ import {
   isOpen,
   type SteadyPeriod,
   periodOf,
-  periodsOf,
+  divideIntoPeriods,
   type Slice,
 } from './series.ts'
 import { hasRisen, type Share, totalOf } from './shares.ts'
@@ -57,13 +57,13 @@ export const splitAtRelease = (
   { isBad, releaseSeconds, mayBeMost, overall }: TrendOptions,
 ): CallTrend => {
   const counted = counting(series, isBad)
-  const before = periodsOf(
+  const before = divideIntoPeriods(
     counted.filter(({ ageSeconds }) => ageSeconds > releaseSeconds),
     'past',
   )
   const after = periodsUntilNow(counted.filter(({ ageSeconds }) => ageSeconds <= releaseSeconds))
   const now = after.at(-1) ?? periodOf([])
-  const since = periodsOf(
+  const since = divideIntoPeriods(
     after.slice(0, -1).flatMap(({ slices }) => slices),
     'past',
   )
@@ -104,11 +104,11 @@ export const splitAtRelease = (
 
 /** An incident is past once the handler has recovered, so that it does not merge with a later one. */
 const periodsUntilNow = (series: readonly CountedSlice[]): readonly SteadyPeriod[] => {
-  const all = periodsOf(series, 'past')
+  const all = divideIntoPeriods(series, 'past')
   const recovery = all
     .slice(0, -1)
     .findLastIndex(({ calls, failed }) => failed === 0 && calls >= thresholds.recoveryCalls)
   const since = recovery > 0 ? all.slice(recovery).flatMap(({ slices }) => slices) : []
-  const later = periodsOf(since, 'present')
-  return later.length > 1 ? [...all.slice(0, recovery), ...later] : periodsOf(series, 'present')
+  const later = divideIntoPeriods(since, 'present')
+  return later.length > 1 ? [...all.slice(0, recovery), ...later] : divideIntoPeriods(series, 'present')
 }

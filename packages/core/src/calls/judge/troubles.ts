@@ -15,7 +15,7 @@ import {
   isOpen,
   type SteadyPeriod,
   periodOf,
-  periodsOf,
+  divideIntoPeriods,
   orderCalls,
 } from './series.ts'
 import { fixedShare, hasRisen, type Share, totalOf } from './shares.ts'
@@ -154,7 +154,9 @@ const withoutSuccess = (evidence: CallEvidence): Match | undefined => {
   const end = later.findIndex(({ calls, failed }) => failed < calls)
   const period = periodOf(end < 0 ? later : later.slice(0, end))
   if (period.failed < Math.max(thresholds.manyCalls, limits.calls)) return undefined
-  const usual = chooseBaseline(periodsOf(series.slice(0, -later.length), 'past'), { mayBeMost: false })
+  const usual = chooseBaseline(divideIntoPeriods(series.slice(0, -later.length), 'past'), {
+    mayBeMost: false,
+  })
   const own = groupsIn(period.slices)
   const result = (['retried', 'stuck', 'late'] as const).find((one) =>
     own.some((group) => results.get(group) === one),

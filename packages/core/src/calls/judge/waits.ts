@@ -17,7 +17,7 @@ import {
   isOpen,
   type SteadyPeriod,
   periodOf,
-  periodsOf,
+  divideIntoPeriods,
   orderCalls,
   type Slice,
 } from './series.ts'
@@ -186,8 +186,8 @@ const divideCalls = (waited: ReadonlySet<CallGroup>, seconds: number, subject: S
   const { releaseSeconds, isNewRelease } = subject
   const series = counting(selectComparable(seconds, subject), (group) => waited.has(group))
   const released = series.filter(({ ageSeconds }) => ageSeconds <= releaseSeconds)
-  const earlier = periodsOf(series.slice(0, series.length - released.length), 'present')
-  const last = periodsOf(released, 'present')
+  const earlier = divideIntoPeriods(series.slice(0, series.length - released.length), 'present')
+  const last = divideIntoPeriods(released, 'present')
   // A bad start counts against a new release until it has clearly ended.
   const isSettled = !isNewRelease || (last.at(-1)?.calls ?? 0) >= thresholds.recoveryCalls
   const own = isSettled ? last : [periodOf(released)]

@@ -1,7 +1,7 @@
 import { agree } from '../../words/words.ts'
 import type { ClusterStateDefinition } from '../definition.ts'
 import { reviewProvisioning } from '../provision-review.ts'
-import { isSilent, keysIn } from '../../cluster/states-in.ts'
+import { isSilent, listNodesByState } from '../../cluster/states-in.ts'
 import { listNodes } from '../../snapshot/node-names.ts'
 
 export const unprovisioned: ClusterStateDefinition = {
@@ -14,7 +14,7 @@ export const unprovisioned: ClusterStateDefinition = {
   stage: 0,
   next: ['provisioning', 'forming', 'split'],
   judge: (view, nodes) => {
-    const answering = keysIn(nodes, (state) => !isSilent(state))
+    const answering = listNodesByState(nodes, (state) => !isSilent(state))
     const waiting = answering.filter((key) => nodes.get(key)?.state === 'awaiting-provisioning')
     const rest = answering.filter((key) => !waiting.includes(key))
     if (waiting.length === 0 || view.nodesConfiguration !== undefined) return null

@@ -170,6 +170,6 @@ export const objectOf = (value: Json | undefined): Schema => (isRecord(value) ? 
 export const toList = (value: Json | undefined): readonly Json[] =>
   value === undefined ? [] : Array.isArray(value) ? (value as readonly Json[]) : [value]
 
-export const textOf = (value: Json): string => (typeof value === 'string' ? value : JSON.stringify(value))
+export const showJson = (value: Json): string => (typeof value === 'string' ? value : JSON.stringify(value))
 
-export const listOf = (value: Json | undefined): readonly string[] => toList(value).map(textOf)
+export const listOf = (value: Json | undefined): readonly string[] => toList(value).map(showJson)

@@ -1,5 +1,5 @@
 import type { Json } from '@restate-preflight/core/model'
-import { toList, type Schema, textOf } from './alternatives.ts'
+import { toList, type Schema, showJson } from './alternatives.ts'
 
 /** The bounds of the receiver that cut off a part of the sender's interval, for example `maxLength 10`. */
 export const tighterBounds = (sent: Schema, received: Schema): readonly string[] =>
@@ -56,7 +56,7 @@ const boundsOf = (
     const isOpen = keyword === exclusive || schema[exclusive] === true
     return typeof value === 'number' ? [{ at: sign * value, isOpen, text: `${keyword} ${value}` }] : []
   })
-  const [format, unsigned, bits] = /^(u?)int(\d+)$/.exec(textOf(schema['format'] ?? '')) ?? []
+  const [format, unsigned, bits] = /^(u?)int(\d+)$/.exec(showJson(schema['format'] ?? '')) ?? []
   if (format === undefined || type !== 'number') return declared
   const count = 2 ** Number(bits)
   const negative = unsigned === 'u' ? 0 : count / 2

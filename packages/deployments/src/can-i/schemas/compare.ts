@@ -13,7 +13,7 @@ import {
   opaqueKeywords,
   toList,
   type Schema,
-  textOf,
+  showJson,
 } from './alternatives.ts'
 import { canBe, tighterBounds } from './bounds.ts'
 
@@ -155,7 +155,7 @@ const closestChange = (place: Place, sent: Alternative, accepted: readonly Alter
   const types = [...new Set(accepted.flatMap(({ type }) => listOf(type)))].join(' or ') || 'absent'
   const { type, value } = place.words
   return breaking(
-    `${nameOf(place)} ${values.length > 0 ? value(listOf(values).join(' or ')) : type(textOf(sent['type'] ?? 'any value'), types)}`,
+    `${nameOf(place)} ${values.length > 0 ? value(listOf(values).join(' or ')) : type(showJson(sent['type'] ?? 'any value'), types)}`,
   )
 }
 
@@ -178,7 +178,7 @@ const changeInType = (place: Place, sent: Alternative, received: Alternative): S
   const added = limits.filter((keyword) => (sent[keyword] ?? sent['enum'] ?? false) === false)
   const tighter = [
     ...tighterBounds(sent, received),
-    ...added.map((keyword) => `${keyword} ${textOf(received[keyword] ?? '')}`),
+    ...added.map((keyword) => `${keyword} ${showJson(received[keyword] ?? '')}`),
   ]
   const opaque = [
     ...limits,
@@ -203,7 +203,7 @@ const valueWords = (sent: Schema, received: Schema, words: Words): readonly stri
   const allowed = toList(received['enum'])
   return sent['enum'] === undefined
     ? [words.anyValue(listOf(allowed).join(' or '))]
-    : toList(sent['enum']).flatMap((value) => (hasValue(allowed, value) ? [] : words.value(textOf(value))))
+    : toList(sent['enum']).flatMap((value) => (hasValue(allowed, value) ? [] : words.value(showJson(value))))
 }
 
 const fieldChanges = (place: Place, sent: Schema, received: Schema): readonly SchemaChange[] => {

@@ -10,7 +10,10 @@ import { silenceReasonOf } from './silent-nodes.ts'
 import { stalledWording, unreachedLogsWording } from './stalled.ts'
 
 /** The outages of a run in words, in their order. */
-export const outagesOf = (observations: Observations, cluster: ClusterOverview): readonly OutageReport[] => {
+export const describeOutages = (
+  observations: Observations,
+  cluster: ClusterOverview,
+): readonly OutageReport[] => {
   const { lifecycle, checks } = observations
   const current = lifecycle.outages
     .filter((outage) => outage.kind !== 'handler')

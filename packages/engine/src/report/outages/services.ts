@@ -9,18 +9,18 @@ import {
   isAboutServices,
   listNodes,
   renderMessage,
-  weaknessIn,
+  describeStoreWeakness,
 } from '@restate-preflight/core/host'
 import { explainsOutage } from '../../judge/explained.ts'
 import type { Observations } from '../scope/examination.ts'
-import { draftsOf, sampleText } from '../scope/services.ts'
+import { listSevereDrafts, sampleText } from '../scope/services.ts'
 import type { OutageReport, Wording } from './outage-report.ts'
 
 const maxListed = 100
 
 /** One entry for each handler, and those that only a check knows, such as calls that Restate rejects before it stores them. */
 export const serviceOutages = (observations: Observations): readonly OutageReport[] => {
-  const drafts = observations.checks.flatMap(draftsOf)
+  const drafts = observations.checks.flatMap(listSevereDrafts)
   const handlers = handlersIn(observations).slice(0, maxListed)
   return [
     ...reportedOutages(observations),
@@ -49,7 +49,7 @@ export const firstHandlersWording = (observations: Observations): Wording => {
   const all = handlersIn(observations)
   const kindOf = (outage: HandlerOutage) => `${handlerProblem(outage, '')} ${outage.hasLasted}`
   const [alike = []] = Map.groupBy(all, kindOf).values()
-  const wording = handlersWording(alike, observations.checks.flatMap(draftsOf), observations)
+  const wording = handlersWording(alike, observations.checks.flatMap(listSevereDrafts), observations)
   const other = all.find((outage) => !alike.includes(outage))
   return other === undefined ? wording : { ...wording, effect: `${wording.effect} Also, ${other.problem}.` }
 }
@@ -123,7 +123,7 @@ const callsOf = (outages: readonly HandlerOutage[]): string => {
 }
 
 const aboutNodes = ({ lifecycle, snapshot }: Observations): readonly string[] => {
-  const weakness = weaknessIn(snapshot)
+  const weakness = describeStoreWeakness(snapshot)
   if (weakness !== null) return [`The nodes can delay calls: ${weakness}.`]
   return lifecycle.state === 'serving' ? ['The nodes are healthy.'] : []
 }
@@ -132,7 +132,7 @@ const aboutNodes = ({ lifecycle, snapshot }: Observations): readonly string[] =>
 const reportedOutages = (observations: Observations): readonly OutageReport[] =>
   observations.checks
     .filter(({ check }) => isAboutServices(check))
-    .flatMap(draftsOf)
+    .flatMap(listSevereDrafts)
     .filter(({ texts, severity }) => texts.outage !== undefined && compareSeverity(severity, 'high') >= 0)
     .sort((a, b) => b.magnitude - a.magnitude)
     .map(({ texts: { outage = '', impact = '' }, data }) => {

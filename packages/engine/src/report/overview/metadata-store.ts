@@ -7,7 +7,7 @@ import type {
   RepeatedElections,
 } from '@restate-preflight/core/model'
 import { repeatedElections, type ValueLimit, valueLimitIn } from '@restate-preflight/core/helpers'
-import { factOf, membersIn, termReadingOf, weaknessIn } from '@restate-preflight/core/host'
+import { factOf, readStoreMembers, termReadingOf, describeStoreWeakness } from '@restate-preflight/core/host'
 
 /** The metadata store as seen by each node, and its storage (`status --metadata`, audits and `serve`). Reports of earlier versions can have only `nodes`. */
 export interface MetadataStoreReport {
@@ -71,8 +71,8 @@ export interface StorageReport {
 
 export const metadataStoreOf = (snapshot: Snapshot, advise: Advise): MetadataStoreReport => ({
   nodes: snapshot.nodes.map(({ key }) => accessThrough(snapshot, key, advise)),
-  members: membersIn(snapshot).members,
-  weakness: weaknessIn(snapshot),
+  members: readStoreMembers(snapshot).members,
+  weakness: describeStoreWeakness(snapshot),
   repeatedElections: repeatedElections(termReadingOf(snapshot)),
   keys: [...valuesOf(snapshot, facts.stored)]
     .flatMap(([key, value]) => (value === null ? [] : { key, version: value.version, bytes: value.bytes }))

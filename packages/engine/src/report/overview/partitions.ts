@@ -42,7 +42,7 @@ export const partitionsOf = (
 ): PartitionsReport | null => {
   const table = valueOf(snapshot, facts.partitionTable)
   if (table === undefined) return null
-  const leaders = leadersIn(snapshot)
+  const leaders = findReportedLeaders(snapshot)
   const epochs = valuesOf(snapshot, facts.epoch)
   const ids = table.partitions.map(({ id }) => id)
   const leaderless = leaders === null ? [] : ids.filter((id) => !leaders.has(id))
@@ -68,7 +68,7 @@ export interface NodePartitions {
 
 /** By node. Empty if no admin node has a view. */
 export const partitionsByNode = (snapshot: Snapshot): ReadonlyMap<string, NodePartitions> => {
-  const leaders = leadersIn(snapshot) ?? new Map<number, null>()
+  const leaders = findReportedLeaders(snapshot) ?? new Map<number, null>()
   const ledBy = Map.groupBy(leaders, ([, leader]) => leader)
   const alive = (newestView(valuesOf(snapshot, facts.clusterState))?.nodes ?? []).filter(
     (node) => node.state === 'alive',
@@ -87,5 +87,5 @@ export const partitionsByNode = (snapshot: Snapshot): ReadonlyMap<string, NodePa
 }
 
 /** Null if no admin node has a view. */
-const leadersIn = (snapshot: Snapshot): ReturnType<typeof leadersOf> =>
+const findReportedLeaders = (snapshot: Snapshot): ReturnType<typeof leadersOf> =>
   leadersOf(valuesOf(snapshot, facts.clusterState), valuesOf(snapshot, facts.epoch))

@@ -29,7 +29,7 @@ export const examineServices = (observations: Observations): ExaminedPart => {
   // Other plugins have their own lines in a report, even if they read the Admin API.
   const own = checks.filter(({ check }) => pluginOf(check.id) === 'services')
   const unknown = own.filter((judged) => judgedCount(judged) === 0).length
-  const found = own.flatMap(draftsOf)
+  const found = own.flatMap(listSevereDrafts)
   const unread = [facts.outcomes, facts.failingCalls].some((fact) => hasFailed(factOf(snapshot, fact)))
   const gaps = [
     ...(unread ? ['The calls of the services could not be read.'] : []),
@@ -46,7 +46,7 @@ export const examineServices = (observations: Observations): ExaminedPart => {
 }
 
 /** The findings that are more than information, with their configured severity. */
-export const draftsOf = (judged: JudgedCheck): readonly FindingDraft[] =>
+export const listSevereDrafts = (judged: JudgedCheck): readonly FindingDraft[] =>
   judged.judgements
     .flatMap(({ outcome }) => (outcome.kind === 'finding' ? outcome.drafts : []))
     .filter(({ confirmation }) => confirmation !== 'transient')

@@ -17,7 +17,7 @@ import {
   withFacts,
 } from '@restate-preflight/core/host'
 import type { PlannedStep } from '@restate-preflight/core/model'
-import { draftsIn, type JudgedPlan, judgeSnapshot } from '../../judge/judge.ts'
+import { listFoundDrafts, type JudgedPlan, judgeSnapshot } from '../../judge/judge.ts'
 import { severityOf } from '../../judge/judged-check.ts'
 import type { PlannedCheck } from '../../select/plan.ts'
 
@@ -53,7 +53,7 @@ export const judgeStep = (
   const checks = checksOfStep(all)
   if (checks.length === 0) return { refusals: [], notes: [] }
   const judged = askAbout({ ...step, at: snapshot.endedAt }, checks, snapshot)
-  const found = draftsIn(judged).map(({ planned, draft }) => {
+  const found = listFoundDrafts(judged).map(({ planned, draft }) => {
     const { summary, details, impact, actions } = renderMessage(
       draft.texts,
       [draft.data],

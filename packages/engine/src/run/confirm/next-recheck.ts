@@ -10,7 +10,7 @@ import {
   dueAt,
   earlyMs,
   pendingIn,
-  standingIn,
+  listLastingFindings,
   timesLeft,
   type TrackedFinding,
 } from './rechecks.ts'
@@ -30,7 +30,7 @@ export const failingIn = (
   confirming: Confirming,
   { failOn, mayBeExcused }: ConfirmPolicy,
 ): readonly TrackedFinding[] =>
-  standingIn(confirming).filter(
+  listLastingFindings(confirming).filter(
     ({ planned, draft }) =>
       planned.advisory !== true &&
       fails(severityOf(planned, draft), failOn) &&
@@ -57,7 +57,7 @@ const recheckForFindings = (confirming: Confirming, policy: ConfirmPolicy): numb
 
 /** Whether a finding may forbid restarts, and none does for certain with advice of its own. A repair is only printed once it is confirmed. */
 const isDangerOpen = (confirming: Confirming): boolean => {
-  const dangers = standingIn(confirming).filter(({ draft }) => draft.texts.keepNodesRunning)
+  const dangers = listLastingFindings(confirming).filter(({ draft }) => draft.texts.keepNodesRunning)
   const open = new Set(
     dangers.filter(({ state }) => state === 'pending').map(({ planned }) => planned.check.id),
   )

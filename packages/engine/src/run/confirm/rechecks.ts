@@ -8,7 +8,7 @@ import {
   type Recording,
 } from '@restate-preflight/core/host'
 import { withoutExplained } from '../../judge/explained.ts'
-import { draftsIn, type FoundDraft, judgeSnapshot, type JudgedPlan } from '../../judge/judge.ts'
+import { listFoundDrafts, type FoundDraft, judgeSnapshot, type JudgedPlan } from '../../judge/judge.ts'
 import { type JudgedCheck, severityOf } from '../../judge/judged-check.ts'
 import { withDerivedFacts } from './derived-facts.ts'
 import { needsRecheck } from './undecided.ts'
@@ -47,7 +47,7 @@ export const startConfirming = (
   judged: readonly JudgedPlan[],
   ageMs: (found: FoundDraft) => number = () => 0,
 ): Confirming => {
-  const findings = draftsIn(judged).map((found) => track(found, ageMs(found)))
+  const findings = listFoundDrafts(judged).map((found) => track(found, ageMs(found)))
   const times = new Set(
     findings.flatMap(({ state, planned }) => (state === 'pending' ? planned.check.settleMs : [])),
   )
@@ -82,12 +82,12 @@ export const afterRecheck = (before: Confirming, recheck: Recheck): Confirming =
 }
 
 /** The findings that are still there. One that only shows an outage is among them while no other explains it. */
-export const standingIn = ({ findings }: Pick<Confirming, 'findings'>): readonly TrackedFinding[] =>
+export const listLastingFindings = ({ findings }: Pick<Confirming, 'findings'>): readonly TrackedFinding[] =>
   withoutExplained(findings.filter(({ state }) => state !== 'transient'))
 
 /** The findings that have not lasted their time yet. */
 export const pendingIn = (confirming: Pick<Confirming, 'findings'>): readonly TrackedFinding[] =>
-  standingIn(confirming).filter(({ state }) => state === 'pending')
+  listLastingFindings(confirming).filter(({ state }) => state === 'pending')
 
 /** The findings that a re-check at this time looks at. Costly facts are read again only at the time of their check. */
 export const dueAt = (confirming: Confirming, afterMs: number): readonly TrackedFinding[] =>
@@ -112,7 +112,7 @@ export const confirmedChecks = ({ judged, findings }: Confirming): readonly Judg
     const state = states.get(draft) ?? 'pending'
     return { draft, confirmation: state === 'pending' ? 'unconfirmed' : state } as const
   }
-  const standing = new Set(standingIn({ findings }).map(({ draft }) => draft))
+  const standing = new Set(listLastingFindings({ findings }).map(({ draft }) => draft))
   const isShown = (draft: FindingDraft) => draft.shows === undefined || standing.has(draft)
   return judged.map(
     ({
@@ -182,7 +182,7 @@ const judgeUndecidedAgain = (before: Confirming, ageMs: number): Confirming => {
     }),
   }))
   const known = new Map(before.findings.map((finding) => [finding.draft, finding]))
-  const findings = draftsIn(judged).map((found) => known.get(found.draft) ?? track(found, ageMs))
+  const findings = listFoundDrafts(judged).map((found) => known.get(found.draft) ?? track(found, ageMs))
   return { ...before, snapshot, judged, findings }
 }
 

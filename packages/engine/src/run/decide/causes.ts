@@ -5,7 +5,7 @@
 
 import type { FactDefinition, Snapshot } from '@restate-preflight/core'
 import { compareSeverity, neededFacts } from '@restate-preflight/core/host'
-import { draftsIn, judgeSnapshot } from '../../judge/judge.ts'
+import { listFoundDrafts, judgeSnapshot } from '../../judge/judge.ts'
 import type { JudgedCheck } from '../../judge/judged-check.ts'
 import { checksFor, type PlannedCheck } from '../../select/plan.ts'
 import { failingIn } from '../confirm/next-recheck.ts'
@@ -23,7 +23,7 @@ export const checksWithCauses = (situation: RunSituation, plan: RunPlan): readon
   const { lifecycle, judged, findings } = situation
   const snapshot = withFurtherFacts(situation.snapshot, situation)
   const causes = judgeSnapshot(explainingChecks(situation, plan), snapshot, lifecycle).filter((one) =>
-    draftsIn([one]).some(({ draft }) => compareSeverity(draft.severity, 'high') >= 0),
+    listFoundDrafts([one]).some(({ draft }) => compareSeverity(draft.severity, 'high') >= 0),
   )
   return confirmedChecks({
     ...situation,

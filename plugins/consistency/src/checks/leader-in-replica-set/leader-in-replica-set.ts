@@ -2,7 +2,7 @@ import { defineCheck, facts, freshViews, freshness, nodeKey, restatectl } from '
 import { epochKey, formatNodeId } from '@restate-preflight/core/model'
 import { ifAllAreDown } from '../../causes.ts'
 import { placementOf } from '../../placement.ts'
-import { leadersAmong, replicasOf } from '../../seen-replicas.ts'
+import { leadersAmong, listSeenReplicas } from '../../seen-replicas.ts'
 
 export const leaderInReplicaSet = defineCheck({
   id: 'consistency/leader-in-replica-set',
@@ -39,7 +39,7 @@ export const leaderInReplicaSet = defineCheck({
     const views = freshViews(available('views'), options.maxAgeMs)
     if (views.size === 0) return unknown('no admin node has a fresh view of the partitions')
     const replicas = [...epoch.current.replicaSet, ...(epoch.next?.replicaSet ?? [])]
-    const outside = leadersAmong(replicasOf(views, Number(target.id))).filter(
+    const outside = leadersAmong(listSeenReplicas(views, Number(target.id))).filter(
       ({ node }) => !replicas.includes(node.id),
     )
     const byProcess = new Map(outside.map((leader) => [formatNodeId(leader.node), leader]))

@@ -11,7 +11,7 @@ import { epochKey, formatNodeId } from '@restate-preflight/core/model'
 import { findEpochWitness, stepsToRebuildEpoch } from '../../lost-epoch.ts'
 import { keepOwnViews } from '../../registered.ts'
 import { keepRunning, patchEpoch } from '../../repairs.ts'
-import { epochOf, replicasOf } from '../../seen-replicas.ts'
+import { epochOf, listSeenReplicas } from '../../seen-replicas.ts'
 
 const noLeader = 'no admin node reports a leader: see health/partition-led'
 
@@ -77,7 +77,7 @@ export const leaderMatchesEpoch = defineCheck({
     const stored = facts.epoch
     if (stored === null) return notApplicable('the key does not exist: see consistency/partition-has-epoch')
     const views = freshViews(keepOwnViews(nodes, available('views')), options.maxAgeMs)
-    const replicas = replicasOf(views, Number(target.id))
+    const replicas = listSeenReplicas(views, Number(target.id))
     const witness = findEpochWitness(replicas)
     if (views.size === 0) return unknown('no admin node has a fresh view of the partitions')
     if (witness === undefined)

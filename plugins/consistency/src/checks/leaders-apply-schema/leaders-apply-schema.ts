@@ -1,6 +1,6 @@
 import { defineCheck, facts, freshViews, freshness, nodeKey, restatectl } from '@restate-preflight/core'
 import { formatNodeId } from '@restate-preflight/core/model'
-import { leadersAmong, newestOf, replicasOf } from '../../seen-replicas.ts'
+import { leadersAmong, newestOf, listSeenReplicas } from '../../seen-replicas.ts'
 
 /** A leader writes each new schema to its own log, and uses it once it has read it from there. */
 export const leadersApplySchema = defineCheck({
@@ -35,7 +35,7 @@ export const leadersApplySchema = defineCheck({
   run({ target, options, read, available, report, unknown, notApplicable }) {
     const views = freshViews(available('views'), options.maxAgeMs)
     if (views.size === 0) return unknown('no admin node has a fresh view of the partitions')
-    const leader = newestOf(leadersAmong(replicasOf(views, Number(target.id))))
+    const leader = newestOf(leadersAmong(listSeenReplicas(views, Number(target.id))))
     if (leader === undefined) return notApplicable('no admin node reports a leader: see health/partition-led')
     const applied = leader.replica.appliedSchemaVersion
     if (applied === undefined) return notApplicable('it was not read when this snapshot was taken')

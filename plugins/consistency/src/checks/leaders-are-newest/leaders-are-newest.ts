@@ -9,7 +9,7 @@ import {
 } from '@restate-preflight/core'
 import { formatNodeId } from '@restate-preflight/core/model'
 import { ifAllAreDown } from '../../causes.ts'
-import { epochOf, leadersAmong, newestOf, replicasOf } from '../../seen-replicas.ts'
+import { epochOf, leadersAmong, newestOf, listSeenReplicas } from '../../seen-replicas.ts'
 
 export const leadersAreNewest = defineCheck({
   id: 'consistency/leaders-are-newest',
@@ -44,7 +44,7 @@ export const leadersAreNewest = defineCheck({
   run({ target, options, lifecycle, available, report, unknown }) {
     const views = freshViews(available('views'), options.maxAgeMs)
     if (views.size === 0) return unknown('no admin node has a fresh view of the partitions')
-    const replicas = replicasOf(views, Number(target.id))
+    const replicas = listSeenReplicas(views, Number(target.id))
     const newest = newestOf(replicas)
     if (newest === undefined) return
     const outdated = leadersAmong(replicas).filter((leader) => epochOf(leader) < epochOf(newest))

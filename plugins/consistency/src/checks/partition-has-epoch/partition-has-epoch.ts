@@ -11,7 +11,7 @@ import { storeIsBehind } from '../../causes.ts'
 import { findEpochWitness, stepsToRebuildEpoch } from '../../lost-epoch.ts'
 import { keepOwnViews } from '../../registered.ts'
 import { keepRunning } from '../../repairs.ts'
-import { replicasOf } from '../../seen-replicas.ts'
+import { listSeenReplicas } from '../../seen-replicas.ts'
 import { partitionsCannotBeReplicated } from '../../shortfall.ts'
 
 export const partitionHasEpoch = defineCheck({
@@ -81,7 +81,7 @@ export const partitionHasEpoch = defineCheck({
       if (epoch.current.version === 0) report('replica-set-invalid', data, { targets })
       return
     }
-    const replicas = replicasOf(keepOwnViews(nodes, available('views')), Number(target.id))
+    const replicas = listSeenReplicas(keepOwnViews(nodes, available('views')), Number(target.id))
     // Restate places no partition while it cannot place all its replicas.
     if (findEpochWitness(replicas) === undefined)
       return report('epoch-missing', data, { targets, follows: [partitionsCannotBeReplicated] })

@@ -12,7 +12,7 @@ import type { PartitionTable } from '@restate-preflight/core/model'
 import { isNotLocated, storeIsBehind, wasEdited } from '../../causes.ts'
 import { unlocatedServers } from '../../locations.ts'
 import { keepOwnViews } from '../../registered.ts'
-import { replicasOf } from '../../seen-replicas.ts'
+import { listSeenReplicas } from '../../seen-replicas.ts'
 import { logsCannotBeReplicated, logShortfall } from '../../shortfall.ts'
 import { correctByHand, keepRunning } from '../../repairs.ts'
 
@@ -99,7 +99,7 @@ export const partitionHasLog = defineCheck({
       return unlocated.length === 0 ? [{ check: cause, target }] : unlocated.map(isNotLocated)
     }
     const hasRecords = (): boolean =>
-      replicasOf(keepOwnViews(nodes, available('views')), Number(target.id)).some(
+      listSeenReplicas(keepOwnViews(nodes, available('views')), Number(target.id)).some(
         ({ replica }) => BigInt(replica.lastAppliedLsn ?? 0) > 0n,
       )
     for (const log of new Set(byId.get(target.id)?.map(({ logId }) => logId))) {

@@ -10,7 +10,7 @@ import {
 } from '@restate-preflight/core'
 import { errorCodes, errorName } from '@restate-preflight/core/helpers'
 import { formatNodeId, plainAddress, type ClusterStateView } from '@restate-preflight/core/model'
-import { registrationOf } from '../../registration.ts'
+import { requireRegistration } from '../../registration.ts'
 import { answeredValue } from '../../silence.ts'
 
 export const advertisedAddressReachable = defineCheck({
@@ -67,7 +67,7 @@ export const advertisedAddressReachable = defineCheck({
     const { options, nodes, facts, look, available, missing, nameOf, report, unknown, notApplicable } =
       context
     const node = context.target.id
-    const registration = registrationOf(facts.configuration, node, context)
+    const registration = requireRegistration(facts.configuration, node, context)
     const advertised = look('advertised')
     if (advertised.status === 'collected') {
       const { address, nodeId } = advertised.value

@@ -1,7 +1,7 @@
 import { defineCheck, facts, nodeKey, type Cause, type Lifecycle, restatectl } from '@restate-preflight/core'
 import { wrongClocks } from '@restate-preflight/core/helpers'
 import { clockIsWrong, nodeIsDown } from '../../causes.ts'
-import { registrationOf } from '../../registration.ts'
+import { requireRegistration } from '../../registration.ts'
 import { answeredValue } from '../../silence.ts'
 
 export const failureDetectorSeesPeers = defineCheck({
@@ -46,7 +46,7 @@ export const failureDetectorSeesPeers = defineCheck({
     const { lifecycle, look, available, facts, nameOf, report, unknown, notApplicable } = context
     const node = context.target.id
     const { nodes } = facts.configuration
-    registrationOf(facts.configuration, node, context)
+    requireRegistration(facts.configuration, node, context)
     const registered = nodes.length
     if (registered < 2) return notApplicable('there is no other node')
     answeredValue(look('ident'), node, context)

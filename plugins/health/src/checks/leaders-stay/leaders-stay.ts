@@ -1,6 +1,6 @@
 import { defineCheck, facts, preflight } from '@restate-preflight/core'
 import { type DailyCount, elapsed, repeatedElections } from '@restate-preflight/core/helpers'
-import { recordedIn } from '../../recorded.ts'
+import { requireRecorded } from '../../recorded.ts'
 
 export const leadersStay = defineCheck({
   id: 'health/leaders-stay',
@@ -66,7 +66,7 @@ export const leadersStay = defineCheck({
   },
   run(context) {
     const { options, facts, look, available, report } = context
-    const { leaderChanges, elections } = recordedIn(look('history'), context)
+    const { leaderChanges, elections } = requireRecorded(look('history'), context)
     const { length } = facts.table.partitions
     if (isUnusual(leaderChanges, options.maxChanges * length)) report('partitions', { ...leaderChanges })
     const [earlier, configuration] = [look('earlier'), look('configuration')]

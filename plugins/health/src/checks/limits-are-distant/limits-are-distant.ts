@@ -1,6 +1,6 @@
 import { counted, defineCheck, facts, preflight } from '@restate-preflight/core'
 import { dayMs } from '@restate-preflight/core/helpers'
-import { recordedIn } from '../../recorded.ts'
+import { requireRecorded } from '../../recorded.ts'
 
 export const limitsAreDistant = defineCheck({
   id: 'health/limits-are-distant',
@@ -56,7 +56,7 @@ export const limitsAreDistant = defineCheck({
   },
   run(context) {
     const { now, options, look, nameOf, report } = context
-    const { limits, growingLogs: logs } = recordedIn(look('history'), context)
+    const { limits, growingLogs: logs } = requireRecorded(look('history'), context)
     const daysUntil = (time: string) => Math.max(0, Math.floor((Date.parse(time) - Date.parse(now)) / dayMs))
     const soon = (metric: string) =>
       (limits[metric] ?? []).flatMap(({ node, at, earliest, latest }) =>

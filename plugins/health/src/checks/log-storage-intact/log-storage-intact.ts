@@ -1,6 +1,6 @@
 import { defineCheck, facts, preflight, restatectl } from '@restate-preflight/core'
 import { type Logs, plainAddress } from '@restate-preflight/core/model'
-import { registrationOf } from '../../registration.ts'
+import { requireRegistration } from '../../registration.ts'
 
 export const logStorageIntact = defineCheck({
   id: 'health/log-storage-intact',
@@ -52,7 +52,7 @@ export const logStorageIntact = defineCheck({
   run(context) {
     const { facts, nameOf, report, notApplicable } = context
     const node = context.target.id
-    const { id, roles, storageState, address } = registrationOf(facts.configuration, node, context)
+    const { id, roles, storageState, address } = requireRegistration(facts.configuration, node, context)
     if (!roles.includes('log-server')) return notApplicable(`${nameOf(node)} does not run a log server`)
     if (storageState !== 'data-loss') return
     const logs = logsOn(facts.logs, id)

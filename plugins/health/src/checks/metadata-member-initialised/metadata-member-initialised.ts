@@ -1,7 +1,7 @@
 import { defineCheck, facts, preflight } from '@restate-preflight/core'
 import { plainAddress } from '@restate-preflight/core/model'
 import { addressIsWrong } from '../../causes.ts'
-import { registrationOf } from '../../registration.ts'
+import { requireRegistration } from '../../registration.ts'
 import { answeredValue } from '../../silence.ts'
 
 export const metadataMemberInitialised = defineCheck({
@@ -35,7 +35,7 @@ export const metadataMemberInitialised = defineCheck({
   run(context) {
     const { facts, look, nameOf, report, notApplicable } = context
     const node = context.target.id
-    const { address, roles } = registrationOf(facts.configuration, node, context)
+    const { address, roles } = requireRegistration(facts.configuration, node, context)
     const hasRole = (own: readonly string[]) => own.includes('metadata-server')
     if (!hasRole(roles) || !hasRole(answeredValue(look('ident'), node, context).roles))
       return notApplicable(`${nameOf(node)} does not run a metadata server`)

@@ -12,7 +12,7 @@ import {
 import { errorCodes, hasCode, isSilent } from '@restate-preflight/core/helpers'
 import { metadataHasNoQuorum, nodeIsDown } from '../../causes.ts'
 import { doNotProvision } from '../../metadata-members.ts'
-import { registrationOf } from '../../registration.ts'
+import { requireRegistration } from '../../registration.ts'
 
 export const metadataPath = defineCheck({
   id: 'health/metadata-path',
@@ -80,7 +80,7 @@ export const metadataPath = defineCheck({
   run(context) {
     const { lifecycle, nodes, facts, look, read, available, report, unknown } = context
     const node = context.target.id
-    registrationOf(facts.configuration, node, context)
+    requireRegistration(facts.configuration, node, context)
     // Through a node that does not answer, nothing can be read.
     read('ident', node)
     const own = look('read')

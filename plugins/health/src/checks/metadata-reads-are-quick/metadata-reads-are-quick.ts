@@ -1,6 +1,6 @@
 import { defineCheck, facts, isSilence, preflight } from '@restate-preflight/core'
 import { membersOf } from '@restate-preflight/core/helpers'
-import { registrationOf } from '../../registration.ts'
+import { requireRegistration } from '../../registration.ts'
 
 export const metadataReadsAreQuick = defineCheck({
   id: 'health/metadata-reads-are-quick',
@@ -45,7 +45,7 @@ export const metadataReadsAreQuick = defineCheck({
   run(context) {
     const { options, look, facts, report, unknown, notApplicable } = context
     const node = context.target.id
-    registrationOf(facts.configuration, node, context)
+    requireRegistration(facts.configuration, node, context)
     const own = look('read')
     if (own.status === 'unavailable') {
       return isSilence(own.error)

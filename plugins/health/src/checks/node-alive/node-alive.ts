@@ -18,7 +18,7 @@ import {
   processIsOutdated,
   storageIsLost,
 } from '../../causes.ts'
-import { registrationOf } from '../../registration.ts'
+import { requireRegistration } from '../../registration.ts'
 
 const start = { text: 'Start restate-server on {node}.', tasks: ['start'], on: '{node}' } as const
 
@@ -152,7 +152,7 @@ export const nodeAlive = defineCheck({
   run(context) {
     const { lifecycle, nodes, facts, look, available, nameOf, report, unknown } = context
     const node = context.target.id
-    const registration = registrationOf(facts.configuration, node, context)
+    const registration = requireRegistration(facts.configuration, node, context)
     const { storageState, currentGeneration } = registration
     const { state, because } = lifecycle.nodes.get(node) ?? { state: 'unreachable', because: 'not asked' }
     const ident = look('ident')

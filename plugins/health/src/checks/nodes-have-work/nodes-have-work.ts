@@ -1,6 +1,6 @@
 import { counted, defineCheck, facts, preflight } from '@restate-preflight/core'
 import { allEpochs } from '../../all-epochs.ts'
-import { registrationOf } from '../../registration.ts'
+import { requireRegistration } from '../../registration.ts'
 import { answeredValue } from '../../silence.ts'
 
 export const nodesHaveWork = defineCheck({
@@ -52,7 +52,7 @@ export const nodesHaveWork = defineCheck({
     const node = target.id
     const { ageSeconds } = answeredValue(look('ident'), node, context)
     if (ageSeconds < 60 * options.minMinutes) return notApplicable('the node has just started')
-    const { id, workerState, storageState } = registrationOf(facts.configuration, node, context)
+    const { id, workerState, storageState } = requireRegistration(facts.configuration, node, context)
     const { nodes } = facts.configuration
     const { logs } = facts.logs
 

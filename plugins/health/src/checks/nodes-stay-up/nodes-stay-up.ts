@@ -1,5 +1,5 @@
 import { clusterSubject, defineCheck, facts, preflight } from '@restate-preflight/core'
-import { recordedIn } from '../../recorded.ts'
+import { requireRecorded } from '../../recorded.ts'
 
 const keepsRestarting = {
   summary: '{node} {node|keeps|keep} restarting',
@@ -77,7 +77,7 @@ export const nodesStayUp = defineCheck({
   run(context) {
     const { target, nodes, options, look, available, nameOf, report } = context
     const node = target.id
-    const history = recordedIn(look('history'), context)
+    const history = requireRecorded(look('history'), context)
     const recorded = history.nodes[node] ?? { restarts: 0, outages: 0 }
     const pod = available('pods')
       .get(clusterSubject)

@@ -1,6 +1,6 @@
 import { clusterSubject, defineCheck, facts, nodeKey } from '@restate-preflight/core'
 import type { Ident } from '@restate-preflight/core/model'
-import { registrationOf } from '../../registration.ts'
+import { requireRegistration } from '../../registration.ts'
 import { answeredValue } from '../../silence.ts'
 
 /** How a node reports a role. The ingress has no status of its own. */
@@ -81,7 +81,7 @@ export const rolesReady = defineCheck({
     const { facts, look, available, nameOf, report, notApplicable } = context
     const node = context.target.id
     const { nodes } = facts.configuration
-    const { id, roles } = registrationOf(facts.configuration, node, context)
+    const { id, roles } = requireRegistration(facts.configuration, node, context)
     const ident = answeredValue(look('ident'), node, context)
     if (ident.nodeId === null) return notApplicable(`${nameOf(node)} has not joined: see health/node-alive`)
     if (ident.status === 'shutting-down') return notApplicable(`${nameOf(node)} is shutting down`)
