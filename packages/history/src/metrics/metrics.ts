@@ -9,7 +9,7 @@ import {
 import { isCounted } from '@restate-preflight/core/host'
 import type { Member, NodeMetrics, U64 } from '@restate-preflight/core/model'
 import type { MetricReport, MetricUnit, NodeReport, Report, ServiceReport } from '@restate-preflight/engine'
-import { isPartialRun } from '../rules/partial-run.ts'
+import { isPartialRun } from '../partial-run.ts'
 import { trafficMetrics } from './traffic-metrics.ts'
 import { errorCodesIn } from './error-codes.ts'
 import { type LogReading, longestLogs, lsns } from './log-positions.ts'

@@ -11,7 +11,7 @@ import {
 } from '@restate-preflight/engine'
 import { knownAt } from '../rules/follow.ts'
 import { identityOf } from '../rules/identity.ts'
-import { isPartialRun } from '../rules/partial-run.ts'
+import { isPartialRun } from '../partial-run.ts'
 import type { Period } from '../rules/period.ts'
 import type { History } from '../store/history.ts'
 import { eventsOf, hasOwnEvent, type TimedEvent } from './events.ts'
