@@ -28,7 +28,7 @@ const collect = (own: readonly Contact[], context: object = {}): Collection =>
   ({
     contacts: new Map(own.entries()),
     call: { signal },
-    context: { signal, plan: { wants: () => true }, ...context },
+    context: { signal, plan: { furtherSettings: [], wants: () => true }, ...context },
   }) as unknown as Collection
 const membersWith = (own: readonly Contact[], ...members: readonly object[]): SnapshotMembers =>
   ({ own, members, ofOthers: new Map() }) as unknown as SnapshotMembers
@@ -251,7 +251,9 @@ it.for([
   async ([isOwn, status]) => {
     const admin = adminWith()
     const reads = await readThroughAdmin(
-      collect([admin], { plan: { wants: (fact: unknown) => fact === facts.logletTails } }),
+      collect([admin], {
+        plan: { furtherSettings: [], wants: (fact: unknown) => fact === facts.logletTails },
+      }),
     )
     const assembly = {
       collected: { startedAt: failedAt, endedAt: later, contacts: [] },

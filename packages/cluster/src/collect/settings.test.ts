@@ -8,6 +8,8 @@ const answer = (...messages: readonly string[]) => ({
   value: { rows: [], warnings: messages.map((message) => ({ node: 'N2', message })) },
 })
 
+const context = { plan: { furtherSettings: [] } }
+
 /** Reads the settings through an admin node that gives these answers. */
 const read = async (...answers: readonly ReturnType<typeof answer>[]) => {
   const query = vi.fn()
@@ -17,7 +19,11 @@ const read = async (...answers: readonly ReturnType<typeof answer>[]) => {
     replies: { ident: { ok: true, value: { roles: ['admin'] } } },
     session: { address: { url: 'http://10.0.0.1:5122' }, query },
   } as unknown as Contact
-  const collection = { contacts: new Map([['N1', admin]]), call: { signal: new AbortController().signal } }
+  const collection = {
+    context,
+    contacts: new Map([['N1', admin]]),
+    call: { signal: new AbortController().signal },
+  }
   const settings = await readSettings(collection as unknown as Collection)
   return { queries: query.mock.calls.length, reply: settings?.reply }
 }
@@ -41,6 +47,7 @@ it.each([
     session: { query: async () => reply },
   }))
   const collection = {
+    context,
     contacts: new Map(admins.entries()),
     call: { signal: new AbortController().signal },
     tasks: { settled: async () => {} },

@@ -63,7 +63,7 @@ it.each([
   const collection = {
     contacts: new Map([['N1', admin]]),
     call: { signal, meter: createMeter() },
-    context: { signal, plan: { wants: () => true }, sleep: async () => {} },
+    context: { signal, plan: { furtherSettings: [], wants: () => true }, sleep: async () => {} },
   } as unknown as Collection
   const members = [{ registered: { address: 'http://127.0.0.1:5122/', roles: ['admin'] } }]
   const membership = { own: [admin], members, stored: { reply: { ok: true } } } as unknown as SnapshotMembers
