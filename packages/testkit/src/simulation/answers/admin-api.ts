@@ -30,12 +30,12 @@ export interface SimulatedServices {
 
 /** The body for a GET; undefined for an unknown path. */
 export const adminBody = (path: string, version: string, shown: SimulatedServices): object | undefined => {
-  const { deployments = [], services = [], subscriptions = [] } = shown
+  const { services = [], subscriptions = [] } = shown
   switch (path) {
     case '/version':
       return { version, min_admin_api_version: 2, max_admin_api_version: 3 }
     case '/deployments':
-      return { deployments: deployments.map(rawDeployment) }
+      return { deployments: addRevisions(shown).map(rawDeployment) }
     case '/services':
       return { services: services.map(rawService) }
     case '/subscriptions':
@@ -64,6 +64,26 @@ const rawDeployment = (deployment: Deployment) => ({
     revision: deployment.revisions?.[index] ?? 1,
   })),
 })
+
+/** Each registration gives a service its next revision, and the last one is that of its current deployment. */
+const addRevisions = ({ deployments = [], services = [] }: SimulatedServices): readonly Deployment[] => {
+  const current = new Map(services.map(({ name, deployment }) => [name, deployment]))
+  const all = Map.groupBy(
+    deployments.flatMap((one) => one.services),
+    String,
+  )
+  const earlier = new Map<string, number>()
+  const takeRevision = (service: string, id: string): number => {
+    if (current.get(service) === id) return all.get(service)?.length ?? 1
+    const revision = (earlier.get(service) ?? 0) + 1
+    earlier.set(service, revision)
+    return revision
+  }
+  return deployments.map((one) => ({
+    ...one,
+    revisions: one.revisions ?? one.services.map((service) => takeRevision(service, one.id)),
+  }))
+}
 
 const types = {
   service: 'Service',
