@@ -145,7 +145,10 @@ describe.concurrent('the rollback', () => {
     async (when) => {
       const name = `Task_${when}`
       let Failure: new (text: string) => Error = Error
+      // An attempt between the registration and the change of the error would be a failure of the new code.
+      let switching: PromiseWithResolvers<void> | undefined
       const task = after(async (_, item) => {
+        await switching?.promise
         if (item === 0) throw new Failure('this task is not a job')
       })
       const endpoint = await serve(workflow({ name, handlers: { run: task } }))
@@ -157,9 +160,11 @@ describe.concurrent('the rollback', () => {
       await allAre(await start(25, 1), succeeded)
       const retried = await start(2, 0)
       await allAre(retried, 'id IN (SELECT id FROM sys_journal_events)')
+      switching = Promise.withResolvers()
       const since = new Date().toISOString()
       if (when === 'after') await developer.register(endpoint, { force: true })
       Failure = TerminalError
+      switching.resolve()
       await allAre(retried, "status = 'completed'")
       if (when === 'before') await developer.register(endpoint, { force: true })
       await allAre(await start(25, 1), succeeded)
