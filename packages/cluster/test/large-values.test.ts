@@ -11,9 +11,13 @@ it('downloads a large registry only after it has changed', { timeout: 240_000 },
   await using reader = openCluster({ addresses: parseAddresses(cluster.addresses) })
   const largeValues = new Map()
   const read = async () => {
-    const snapshot = await reader.collect({ needs: new Set([facts.stored.id]), largeValues })
+    const snapshot = await reader.collect({
+      needs: new Set([facts.stored.id, facts.cachedRegistry.id]),
+      largeValues,
+    })
     const { version, bytes = 0 } = valueOf(snapshot, facts.stored, 'schema_registry') ?? {}
-    return { version, isDownloaded: snapshot.cost.bytesReceived > bytes }
+    const cached = valueOf(snapshot, facts.cachedRegistry, 'N1')?.version
+    return { version, cached, isDownloaded: snapshot.cost.bytesReceived > bytes }
   }
 
   for (const name of ['A', 'B']) {
@@ -23,8 +27,8 @@ it('downloads a large registry only after it has changed', { timeout: 240_000 },
     await developerAt(cluster.node('n1')).register(endpoint)
     const version = (await cluster.getMetadata('schema_registry'))?.version
     expect([await read(), await read()]).toEqual([
-      { version, isDownloaded: true },
-      { version, isDownloaded: false },
+      { version, cached: version, isDownloaded: true },
+      { version, cached: version, isDownloaded: false },
     ])
   }
 })

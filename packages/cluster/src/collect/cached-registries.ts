@@ -1,3 +1,4 @@
+import { formatNodeId, type MetadataValue } from '@restate-preflight/core/model'
 import { toCachedValue } from '@restate-preflight/wire'
 import { createLimiter } from '../transport/limiter.ts'
 import { mapReply } from '../transport/reply.ts'
@@ -9,6 +10,18 @@ import { readCached } from './read-cached.ts'
 /** The copies in transfer are in memory together. */
 const registriesAtOnce = 3
 
+interface KeptCopy {
+  /** The node ID with its generation. */
+  readonly process: string
+  readonly value: MetadataValue<{ readonly version: number }>
+}
+
+/**
+ * A process never replaces its copy with one of the same version. Encoding 10 MB takes a node over a second, and reading it again for each
+ * re-check delayed its gossip until the others counted it as dead.
+ */
+const keptCopies = new WeakMap<Contact['session'], KeptCopy>()
+
 /**
  * Adds the registry in its cache to the replies of each node that answers. Call it last: a transfer of megabytes delays the other replies of
  * the node, whose times are judged.
@@ -19,10 +32,21 @@ export const readCachedRegistries = async (
 ): Promise<void> => {
   const context = { ...call, lane: createLimiter(registriesAtOnce) }
   const readRegistry = async (contact: Contact): Promise<void> => {
-    const reply = await readCached(contact, 'schema_registry', context)
-    contact.replies.cachedRegistry = mapReply(reply, ({ bytes }) =>
+    const { session, replies } = contact
+    const { ident } = replies
+    if (ident?.ok !== true) return
+    const { nodeId, cachedVersions } = ident.value
+    const process = nodeId && formatNodeId(nodeId)
+    const kept = keptCopies.get(session)
+    if (kept?.process === process && kept.value.version === cachedVersions.schema) {
+      replies.cachedRegistry = { ...ident, value: kept.value }
+      return
+    }
+    const reply = mapReply(await readCached(contact, 'schema_registry', context), ({ bytes }) =>
       toCachedValue(bytes, decoders.schemaVersion),
     )
+    replies.cachedRegistry = reply
+    if (reply.ok && process !== null) keptCopies.set(session, { process, value: reply.value })
   }
-  await Promise.all(contacts.filter(({ replies }) => replies.ident?.ok === true).map(readRegistry))
+  await Promise.all(contacts.map(readRegistry))
 }

@@ -1,5 +1,5 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { lifecycleOf, neededFacts } from '@restate-preflight/core/host'
+import { type LargeValues, lifecycleOf, neededFacts } from '@restate-preflight/core/host'
 import type { PlannedCheck } from '@restate-preflight/engine'
 import {
   checksOfStep,
@@ -66,6 +66,7 @@ export const askCluster = (input: AskInput): Promise<Asked> => {
         question: previous && resolvedQuestion(previous.result.situation),
         startedMs: previous?.pausedUntilMs ?? startedMs,
         earlier: [],
+        largeValues: new Map(),
       }),
     isDone: ({ answer, isFinal }, { isLive }) => answer === 'yes' || isFinal === true || !isLive,
     untilMs,
@@ -97,6 +98,8 @@ interface Kept {
   /** When this attempt began, and its reads so far. */
   readonly startedMs: number
   readonly earlier: readonly (ClusterReading & Pick<TimedRead, 'endedMs'>)[]
+  /** Its reads share a large registry. The next attempt downloads it again, in case it was replaced under the same version. */
+  readonly largeValues: LargeValues
 }
 
 /** The reads of one attempt. After that, an answer counts even if its rule asks for another read. */
@@ -111,7 +114,11 @@ const asking =
   (timeline, now) => {
     const [read] = timeline.reads
     if (read === undefined)
-      return { kind: 'read', request: requestFor(input.checks), deadlineMs: deadlineOf(kept) }
+      return {
+        kind: 'read',
+        request: { ...requestFor(input.checks), largeValues: kept.largeValues },
+        deadlineMs: deadlineOf(kept),
+      }
     if (kept.last !== undefined && (now.isAborted || timeline.reads.some(({ isCutShort }) => isCutShort)))
       return done(kept.last)
     const searched = searchBans(input.checks, 'findings')(timeline, now)
@@ -145,7 +152,7 @@ const after = (asked: Asked, input: AskInput, now: Moment, kept: Kept): Next<Ask
   const leftMs = kept.untilMs - now.nowMs
   return {
     kind: 'read',
-    request: requestFor(input.checks, silentNodes(situation.snapshot)),
+    request: { ...requestFor(input.checks, silentNodes(situation.snapshot)), largeValues: kept.largeValues },
     atMs: recheckMs === 0 ? undefined : now.nowMs + Math.min(recheckMs, leftMs > 0 ? leftMs : Infinity),
     deadlineMs: deadlineOf(kept),
     handOver: asking(input, kept),
