@@ -146,9 +146,9 @@ describe.concurrent('the rollback', () => {
       const name = `Task_${when}`
       let Failure: new (text: string) => Error = Error
       // An attempt between the registration and the change of the error would be a failure of the new code.
-      let switching: PromiseWithResolvers<void> | undefined
+      let switched = Promise.resolve()
       const task = after(async (_, item) => {
-        await switching?.promise
+        await switched
         if (item === 0) throw new Failure('this task is not a job')
       })
       const endpoint = await serve(workflow({ name, handlers: { run: task } }))
@@ -160,7 +160,8 @@ describe.concurrent('the rollback', () => {
       await allAre(await start(25, 1), succeeded)
       const retried = await start(2, 0)
       await allAre(retried, 'id IN (SELECT id FROM sys_journal_events)')
-      switching = Promise.withResolvers()
+      const switching = Promise.withResolvers<void>()
+      switched = switching.promise
       const since = new Date().toISOString()
       if (when === 'after') await developer.register(endpoint, { force: true })
       Failure = TerminalError
