@@ -18,6 +18,19 @@ const broken = definePlugin('acme', [
   }),
 ])
 
+const mounting = definePlugin('acme', [
+  defineCheck({
+    id: 'acme/disks-mounted',
+    should: 'the disks are mounted',
+    transitional: true,
+    facts: { logs: facts.logs },
+    messages: { unmounted: { summary: 'A disk is being mounted', keepNodesRunning: true } },
+    run({ report }) {
+      report('unmounted', {})
+    },
+  }),
+])
+
 const cacheAhead = () =>
   idents(cluster(), ({ cachedVersions }) => ({ cachedVersions: { ...cachedVersions, partitionTable: 9 } }))
 
@@ -91,7 +104,8 @@ const scenes: Readonly<Record<string, Scene>> = {
     build: () => register({ clusterName: 'x'.repeat(41) }),
     check: 'acme/names-are-short',
   },
-  'a transitional ban': { ...ban, build: cacheAhead, check: 'consistency/cache-not-ahead' },
+  'a critical ban': { ...ban, build: cacheAhead, check: 'consistency/cache-not-ahead' },
+  'a transitional ban': { ...ban, build: cluster, plugin: mounting, check: 'acme/disks-mounted' },
   'a ban from the history': { ...edited, configure: recordAudit },
   'a ban from audits under another name': { ...edited, configure: () => recordAudit(asShop) },
   'a check without a result': {
