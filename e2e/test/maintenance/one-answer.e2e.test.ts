@@ -17,22 +17,29 @@ const startOne = async () => {
   return cluster
 }
 
-it('runs no command under a ban that was seen only once, whatever --fail-on is', async () => {
+it('runs no command under a transitional ban that was seen only once, below --fail-on', async () => {
   await using cluster = await startOne()
-  const { folder, run, waitForCaches } = await createUser(cluster)
-  const older = (await cluster.getMetadata('partition_table')) ?? expect.unreachable()
-  await assignLogs(cluster, 0)
-  await waitForCaches('partition_table')
-  await cluster.putMetadata('partition_table', older)
+  const { folder, run } = await createUser(cluster)
+  await writeFile(join(folder, 'restate-preflight.config.yaml'), 'plugins: [./acme.ts]\n')
+  await writeFile(
+    join(folder, 'acme.ts'),
+    `import { defineCheck, definePlugin, facts } from 'restate-preflight'
+    export default definePlugin('acme', [defineCheck({
+      id: 'acme/disks-mounted', should: 'the disks are mounted', transitional: true,
+      facts: { nodes: facts.nodesConfiguration },
+      messages: { unmounted: { summary: 'A disk is being mounted', keepNodesRunning: true } },
+      run: ({ report }) => report('unmounted', {}),
+    })])`,
+  )
 
-  const weak = 'gate maintenance --fail-on never --confirm off'
+  const weak = 'gate maintenance --confirm off'
   const gate = await run(weak, '-o', 'json=report.json', '--', 'touch', 'restarted')
-  const saved = await preflight('gate maintenance --fail-on never --report report.json'.split(' '), {
+  const saved = await preflight('gate maintenance --report report.json'.split(' '), {
     cwd: folder,
   })
   const answer = await run('can-i restart n1 --downtime 2m -o json')
-  expect(JSON.parse(answer.stdout)).toMatchObject({ rule: 'node-may-not-start-again' })
   expect([gate.exitCode, saved.exitCode, existsSync(join(folder, 'restarted'))]).toEqual([1, 1, false])
+  expect(JSON.parse(answer.stdout)).toMatchObject({ consequences: ['check:acme/disks-mounted'] })
 })
 
 it('finds the audits of a cluster that another configuration has named', async () => {
