@@ -1,8 +1,8 @@
-import { serveServices, type ServiceEndpoint } from '@restate-preflight/local-cluster'
+import { type Place, serveServices, type ServiceEndpoint } from '@restate-preflight/local-cluster'
 import { createServiceHandler, serde, service } from '@restatedev/restate-sdk'
 
 /** A release of 200 handlers with JSON schemas. With 20 fields in each schema, it adds about 0.5 MB to the registry. */
-export const serveLargeRelease = (fields: number): Promise<ServiceEndpoint> => {
+export const serveLargeRelease = (fields: number, place: Place): Promise<ServiceEndpoint> => {
   const properties = Object.fromEntries(
     Array.from({ length: fields }, (_, index) => [
       `field${index}`,
@@ -16,5 +16,5 @@ export const serveLargeRelease = (fields: number): Promise<ServiceEndpoint> => {
       name: `Service${number}`,
       handlers: Object.fromEntries(Array.from({ length: 20 }, (_, index) => [`handler${index}`, handler()])),
     })
-  return serveServices(Array.from({ length: 10 }, createService))
+  return serveServices(Array.from({ length: 10 }, createService), place)
 }

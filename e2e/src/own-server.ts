@@ -1,8 +1,7 @@
 import {
-  defaultVersion,
   type Developer,
+  type LocalClusterOptions,
   type LocalNode,
-  type ServerVersion,
   developerAt,
   serveServices,
   startCluster,
@@ -29,12 +28,11 @@ interface OwnServer {
 
 /** A server of its own, so that a report has only the findings of one test. */
 export const startOwnServer = async (
-  env: Readonly<Record<string, string>> = {},
-  version: ServerVersion = defaultVersion,
+  options: Pick<LocalClusterOptions, 'driver' | 'env' | 'version'> = {},
 ): Promise<OwnServer> => {
   const running = new AsyncDisposableStack()
   onTestFinished(() => running.disposeAsync())
-  const cluster = running.use(await startCluster({ driver: 'processes', nodes: 1, env, version }))
+  const cluster = running.use(await startCluster({ ...options, nodes: 1 }))
   await cluster.provision({ partitions: 1 })
   await cluster.waitUntilServing({ settled: false })
   const developer = developerAt(cluster.node('n1'))
@@ -45,7 +43,7 @@ export const startOwnServer = async (
     developer,
     ingressUrl: cluster.node('n1').ingressUrl,
     ask,
-    deploy: async (...all) => developer.register(running.use(await serveServices(all))),
+    deploy: async (...all) => developer.register(running.use(await serveServices(all, cluster))),
     repeat: async (count, how, target) => {
       for (let index = 0; index < count; index++) await developer[how](target)
     },

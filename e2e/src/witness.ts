@@ -21,7 +21,7 @@ export const startWitness = async (cluster: LocalCluster): Promise<Witness> => {
   await using cleanUp = new AsyncDisposableStack()
   const known = await developerAt(findEntry()).admin('GET', '/services')
   if (!JSON.stringify(known).includes('"Counter"')) {
-    const id = await developerAt(findEntry()).register(cleanUp.use(await serveCounter()))
+    const id = await developerAt(findEntry()).register(cleanUp.use(await serveCounter(cluster)))
     // After a failed test, this error would hide the cause.
     cleanUp.defer(() =>
       developerAt(findEntry())

@@ -1,6 +1,6 @@
 import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { developerAt, type LocalCluster, serveServices } from '@restate-preflight/local-cluster'
+import { type LocalCluster, serveServices } from '@restate-preflight/local-cluster'
 import { type Caller, openShop } from '@restate-preflight/local-cluster/harness'
 import { service } from '@restatedev/restate-sdk'
 import { dim, say, type Terminal } from './terminal.ts'
@@ -28,7 +28,7 @@ export const showThreeUses = async (
   )
   await cluster.provision()
   await cluster.waitUntilServing({ settled: true })
-  const shop = resources.use(openShop(developerAt(cluster.node('n1')), [createPayments(false)]))
+  const shop = resources.use(openShop(cluster.node('n1'), [createPayments(false)]))
   await shop.release()
   const caller = shop.keepCalling(250)
   const next = await shop.serve()

@@ -36,7 +36,7 @@ const load = service({
 export const emptyOutput = Buffer.from('0401000000000002' + '7200' + '0003000000000000', 'hex')
 
 /** Calls of `Orders` are answered without the SDK, which would need more CPU time than the server. */
-export const serveLoad = (port = 0): Promise<ServiceEndpoint & { readonly answered: () => number }> => {
+export const serveLoad = (): Promise<ServiceEndpoint & { readonly answered: () => number }> => {
   const sdk = createEndpointHandler({ services: [orders, load], logger: () => undefined })
   let answered = 0
   return serveEndpoint((request, response) => {
@@ -44,7 +44,7 @@ export const serveLoad = (port = 0): Promise<ServiceEndpoint & { readonly answer
     answered += 1
     request.resume()
     response.writeHead(200, { 'content-type': request.headers['content-type'] }).end(emptyOutput)
-  }, port).then((endpoint) => ({ ...endpoint, answered: () => answered }))
+  }).then((endpoint) => ({ ...endpoint, answered: () => answered }))
 }
 
 /** Makes this many calls, in whole batches, and resolves when the endpoint has answered them. */

@@ -53,7 +53,7 @@ export class Stage implements AsyncDisposable {
   async save(name: string): Promise<Image> {
     const running = this.cluster.nodes.filter((node) => node.running)
     await Promise.all(running.map((node) => node.pause()))
-    await Promise.all(this.cluster.nodes.map((node) => copy(diskOf(node), this.#copyOf(node, name))))
+    await Promise.all(this.cluster.nodes.map((node) => copy(node.dataDir, this.#copyOf(node, name))))
     const restoreEtcd = await this.#etcd?.backUp()
     await Promise.all(running.map((node) => node.resume()))
     return { name, counts: this.#tally.counts, restoreEtcd }
@@ -64,7 +64,7 @@ export class Stage implements AsyncDisposable {
     const { nodes } = this.cluster
     await Promise.all(nodes.filter(({ running }) => running).map((node) => node.kill()))
     if (image !== undefined) {
-      await Promise.all(nodes.map((node) => copy(this.#copyOf(node, image.name), diskOf(node))))
+      await Promise.all(nodes.map((node) => copy(this.#copyOf(node, image.name), node.dataDir)))
       await image.restoreEtcd?.()
       this.#tally.counts = image.counts
     }
@@ -129,11 +129,6 @@ export class Stage implements AsyncDisposable {
   #copyOf(node: LocalNode, image: string): string {
     return join(this.folder, 'images', `${image}-${node.name}`)
   }
-}
-
-const diskOf = ({ name, dataDir }: LocalNode): string => {
-  if (dataDir === undefined) throw new Error(`${name} has no data directory on this machine`)
-  return dataDir
 }
 
 /** `fs.cp` refuses the sockets in a data directory. */

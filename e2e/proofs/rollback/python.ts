@@ -40,6 +40,7 @@ export const servePython = async (
   if (line === undefined) throw new Error(`The Python service did not start:\n${log}`)
   return {
     uri: `http://127.0.0.1:${line}`,
+    hostAddress: '127.0.0.1',
     port: Number(line),
     [Symbol.asyncDispose]: async () => {
       child.kill('SIGKILL')

@@ -88,5 +88,5 @@ await serveServices(
     restate.service({ name: 'Jobs', handlers: { work, poll } }),
     restate.workflow({ name: 'Flow', handlers: { run, approve } }),
   ],
-  Number(process.env['PORT']),
+  { hostAddress: '127.0.0.1', port: Number(process.env['PORT']) },
 )

@@ -66,7 +66,7 @@ export const play = async (round: Round, name: string, setting: Setting): Promis
   })
   await using unusual = await serveUnusualServices()
   await developer.register(unusual)
-  await using shop = openShop(developer, [ledger])
+  await using shop = openShop(cluster.node('n1'), [ledger])
   await shop.release()
   const ingresses = cluster.nodes.filter((node) => roles[node.name]?.includes('http-ingress'))
   await using callers = callAll(ingresses, partitions)

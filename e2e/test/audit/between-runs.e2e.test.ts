@@ -44,7 +44,7 @@ it('reports what a restore has lost, whichever runs came in between', async () =
   await cluster.waitUntilServing()
   await using _counter = await counterIn(cluster)
   await Promise.all(nodes.map((node) => node.pause()))
-  for (const node of nodes) await execa('cp', ['-a', node.dataDir!, fixture(`backup-${node.name}`)])
+  for (const node of nodes) await execa('cp', ['-a', node.dataDir, fixture(`backup-${node.name}`)])
   await Promise.all(nodes.map((node) => node.resume()))
   await cluster.waitUntilServing({ settled: false })
   await using mail = await serveServices([service({ name: 'Mail', handlers: { send: async () => 'sent' } })])
@@ -53,8 +53,8 @@ it('reports what a restore has lost, whichever runs came in between', async () =
 
   await Promise.all(nodes.map((node) => node.kill()))
   for (const node of nodes) {
-    await rm(node.dataDir!, { recursive: true })
-    await execa('cp', ['-a', fixture(`backup-${node.name}`), node.dataDir!])
+    await rm(node.dataDir, { recursive: true })
+    await execa('cp', ['-a', fixture(`backup-${node.name}`), node.dataDir])
   }
   await Promise.all([n1.start(), n2.start()])
   await expect.poll(async () => (await fetch(`${n1.adminUrl}/services/Mail`)).status, eventually).toBe(404)

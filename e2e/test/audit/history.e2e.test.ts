@@ -30,7 +30,7 @@ describe('a cluster whose runs are recorded', () => {
   const record = () => check(address, { args: ['--record', '--history', file] })
 
   beforeAll(async () => {
-    cluster = await startCluster({ driver: 'processes', nodes: 3 })
+    cluster = await startCluster({ nodes: 3 })
     address = cluster.addresses[0] ?? ''
     await cluster.provision()
     await cluster.waitUntilServing({ settled: false })
@@ -64,7 +64,7 @@ describe('a cluster whose runs are recorded', () => {
   })
 
   it('has the sizes of the databases on the disk, which are written when a node starts', async () => {
-    const { dataDir = '' } = cluster.node('n2')
+    const { dataDir } = cluster.node('n2')
     await preflight(['check', 'audit', '-s', address, '--record', '--history', file])
     for (const [metric, database] of [
       ['log-store-size', 'log-store'],
@@ -155,7 +155,7 @@ describe('a cluster whose runs are recorded', () => {
 
 describe('the only node of a cluster', () => {
   it('has a finding and an event if it restarts under a new name and provisions an empty cluster', async () => {
-    await using cluster = await startCluster({ driver: 'processes', nodes: 1 })
+    await using cluster = await startCluster({ nodes: 1 })
     await cluster.provision({ partitions: 1 })
     await cluster.waitUntilServing({ settled: false })
     const address = cluster.addresses[0] ?? ''

@@ -11,7 +11,6 @@ import { apartFromPace, fixture, preflight, type Report } from '../../src/prefli
 
 it('foresees when Restate refuses to add to a large registry, and shows that it has grown', async () => {
   await using cluster = await startCluster({
-    driver: 'processes',
     nodes: 1,
     env: { RESTATE_METADATA_CLIENT__MESSAGE_SIZE_LIMIT: '400KB' },
   })
@@ -20,10 +19,13 @@ it('foresees when Restate refuses to add to a large registry, and shows that it 
   const { address, adminUrl } = cluster.node('n1')
   const outcomes = []
   for (const name of ['A', 'B', 'C', 'D']) {
-    await using endpoint = await serveServices([
-      // The mask hides all of this description, and Restate stores all of it.
-      service({ name, description: `token=${name.repeat(100_000)}`, handlers: { run: async () => 1 } }),
-    ])
+    await using endpoint = await serveServices(
+      [
+        // The mask hides all of this description, and Restate stores all of it.
+        service({ name, description: `token=${name.repeat(100_000)}`, handlers: { run: async () => 1 } }),
+      ],
+      cluster,
+    )
     const { exitCode } = await preflight(['can-i', 'register', endpoint.uri, '-s', address])
     const { status } = await fetch(`${adminUrl}/deployments`, {
       method: 'POST',
@@ -45,14 +47,15 @@ it('foresees when Restate refuses to add to a large registry, and shows that it 
 })
 
 it('transfers the registry once, even if that is slow', async () => {
-  await using cluster = await startCluster({ driver: 'processes', nodes: 1 })
+  await using cluster = await startCluster({ nodes: 1 })
   await cluster.provision({ partitions: 1 })
   await cluster.waitUntilServing({ settled: false })
   const node = cluster.node('n1')
   const description = randomBytes(200_000).toString('hex')
-  await using endpoint = await serveServices([
-    service({ name: 'A', description, handlers: { run: async () => 1 } }),
-  ])
+  await using endpoint = await serveServices(
+    [service({ name: 'A', description, handlers: { run: async () => 1 } })],
+    cluster,
+  )
   await developerAt(node).register(endpoint)
 
   let received = 0
@@ -82,7 +85,7 @@ const heapIn = (mebibytes: number) => ({
 })
 
 it('checks 4 MB in the memory of the gate job, and 16 MB in that of the chart', async () => {
-  await using cluster = await startCluster({ driver: 'processes', nodes: 1 })
+  await using cluster = await startCluster({ nodes: 1 })
   await cluster.provision({ partitions: 1 })
   await cluster.waitUntilServing({ settled: false })
   const node = cluster.node('n1')
@@ -99,7 +102,7 @@ it('checks 4 MB in the memory of the gate job, and 16 MB in that of the chart', 
     [7, 80, 16e6, 512],
   ] as const) {
     for (let release = 0; release < releases; release++) {
-      await using endpoint = await serveLargeRelease(fields)
+      await using endpoint = await serveLargeRelease(fields, cluster)
       await developerAt(node).register(endpoint)
     }
     expect(await readBytes()).toBeGreaterThan(bytes)
@@ -116,14 +119,14 @@ it('checks 4 MB in the memory of the gate job, and 16 MB in that of the chart', 
 })
 
 it('accepts a JSON schema that is as deeply nested as Restate allows', async () => {
-  await using cluster = await startCluster({ driver: 'processes', nodes: 1 })
+  await using cluster = await startCluster({ nodes: 1 })
   await cluster.provision({ partitions: 1 })
   await cluster.waitUntilServing({ settled: false })
   const node = cluster.node('n1')
   let schema: object = { type: 'string' }
   for (let level = 0; level < 55; level++) schema = { type: 'object', properties: { inner: schema } }
   const run = createServiceHandler({ input: serde.json.schema(schema) }, async () => 1)
-  await using endpoint = await serveServices([service({ name: 'Deep', handlers: { run } })])
+  await using endpoint = await serveServices([service({ name: 'Deep', handlers: { run } })], cluster)
   await developerAt(node).register(endpoint)
   for (const args of [
     ['check', 'consistency', ...apartFromPace],

@@ -173,7 +173,7 @@ it('reports locked keys, a handler that has never answered, and a server that ha
   const recorded = () => checked(...byAdminUrl, '--record', '--history', fixture('lost-data.db'))
   await recorded()
   await n1.kill()
-  await rm(n1.dataDir!, { recursive: true })
+  await rm(n1.dataDir, { recursive: true })
   await n1.start({ env: { RESTATE_AUTO_PROVISION: 'true' } })
   await vi.waitFor(() => developer.sql('SELECT id FROM sys_invocation_status'), eventually)
   await expect(developer.call('Cart/0/add')).rejects.toThrow('404')

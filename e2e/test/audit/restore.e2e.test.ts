@@ -22,7 +22,7 @@ it('reports snapshots that are ahead of a restored log, until partitions can sta
   await using cluster = await startCluster({ driver: 'processes', nodes: 1, env: snapshotSettings(store) })
   const { ctl, restart } = operatorOf(() => cluster)
   const node = cluster.node('n1')
-  const disk = node.dataDir ?? ''
+  const disk = node.dataDir
   const audit = () => check(node.address, { args: ['health/snapshots-taken', '--confirm', 'off'] })
   await cluster.provision({ partitions: 1 })
   await cluster.waitUntilServing({ settled: false })

@@ -1,16 +1,17 @@
 /** A week in fast motion. The test makes each event itself, and every way to ask for changes must name exactly those. */
 import { mkdtemp } from 'node:fs/promises'
-import { developerAt, serveServices, startCluster } from '@restate-preflight/local-cluster'
+import { developerAt, type LocalCluster, serveServices, startCluster } from '@restate-preflight/local-cluster'
 import { service } from '@restatedev/restate-sdk'
 import { expect, it } from 'vitest'
 import { eventually } from '../../src/eventually.ts'
 import { apartFromPace, fixture, preflight } from '../../src/preflight.ts'
 
-const serve = (...names: readonly string[]) =>
+const serve = (cluster: LocalCluster, ...names: readonly string[]) =>
   serveServices(
     names.map((name) =>
       service({ name, handlers: { add: async () => 1, list: async () => 2, drop: async () => 3 } }),
     ),
+    cluster,
   )
 
 /** One line for each node, without IDs, which depend on the order of the starts. */
@@ -27,7 +28,6 @@ it.each([
   ['1.7.12', '1.8.1'],
 ] as const)('names the events of a week that begins on %s and ends on %s', async (from, to) => {
   await using cluster = await startCluster({
-    driver: 'processes',
     version: from,
     nodes: [{}, {}, {}, { deferred: true, version: to }],
     env: { RESTATE_METADATA_UPDATE_INTERVAL: '200ms' },
@@ -71,13 +71,13 @@ it.each([
   await cluster.provision({ partitions: 2 })
   await cluster.waitUntilServing({ nodes: first })
   const developer = developerAt(cluster.node('n1'))
-  await using monday = await serve('Cart', 'Mail', 'Stock')
+  await using monday = await serve(cluster, 'Cart', 'Mail', 'Stock')
   await developer.register(monday)
   await passNight()
   await expectEqualCopies()
 
-  await using tuesday = await serve('Cart')
-  await using wednesday = await serve('Cart', 'Invoice')
+  await using tuesday = await serve(cluster, 'Cart')
+  await using wednesday = await serve(cluster, 'Cart', 'Invoice')
   const releases = [await developer.register(tuesday), await developer.register(wednesday)]
   await passNight()
   await roll(from)

@@ -150,11 +150,12 @@ describe(`three nodes in ${selectedDriver()}`, () => {
 
 describe('a service on one node', () => {
   const resources = new AsyncDisposableStack()
+  let cluster: LocalCluster
   let developer: Developer
   let at: string
   let first: string
   beforeAll(async () => {
-    const cluster = resources.use(await startCluster({ driver: 'processes', nodes: 1 }))
+    cluster = resources.use(await startCluster({ nodes: 1 }))
     await cluster.provision({ partitions: 2 })
     await cluster.waitUntilServing({ settled: false })
     developer = developerAt(cluster.node('n1'))
@@ -170,7 +171,7 @@ describe('a service on one node', () => {
   const hold = holding('reserve')
   const cart = async (handlers: Record<string, (context: Context) => Promise<unknown>>) =>
     resources.use(
-      await serveServices([service({ name: 'Cart', handlers, options: { inactivityTimeout: 0 } })]),
+      await serveServices([service({ name: 'Cart', handlers, options: { inactivityTimeout: 0 } })], cluster),
     )
   /** The number of successes in 40 calls. */
   const callAdd = async () => {

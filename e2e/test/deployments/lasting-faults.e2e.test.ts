@@ -14,7 +14,7 @@ const olderThan = (seconds: number): string => `modified_at < now() - INTERVAL '
 it.for(['1.6.2', '1.8.1'] as const)(
   'reports only the loop that has died, until it runs again: %s',
   async (version) => {
-    const { deploy, developer, until, judged, ask } = await startOwnServer({}, version)
+    const { deploy, developer, until, judged, ask } = await startOwnServer({ version })
     let isFixed = false
     const tick = async (context: ObjectContext) => {
       const { key } = context
@@ -51,7 +51,7 @@ it.for(['1.6.2', '1.8.1'] as const)(
 )
 
 it('reports the calls that a release has left hanging, and passes its rollback', async () => {
-  const { running, deploy, developer, repeat, until, judged, ask } = await startOwnServer()
+  const { running, deploy, developer, repeat, until, judged, ask, node } = await startOwnServer()
   const claims = (isBroken: boolean) => {
     const run = async (context: Context) => {
       const { id, promise } = context.awakeable()
@@ -60,7 +60,7 @@ it('reports the calls that a release has left hanging, and passes its rollback',
     }
     return service({ name: 'Claim', handlers: { run } })
   }
-  const good = running.use(await serveServices([claims(false)]))
+  const good = running.use(await serveServices([claims(false)], node))
   await developer.register(good)
   await repeat(40, 'call', 'Claim/run')
   await deploy(claims(true))
@@ -79,7 +79,7 @@ it('reports the calls that a release has left hanging, and passes its rollback',
 })
 
 it('lets a revert through at a fixed address, with failing keys, a queue and the last old errors', async () => {
-  const { running, developer, repeat, keepCalling, until, ask } = await startOwnServer()
+  const { running, developer, repeat, keepCalling, until, ask, node } = await startOwnServer()
   let isBroken = false
   const add = async (context: ObjectContext) => {
     await context.run('load', () => delay(150))
@@ -89,10 +89,13 @@ it('lets a revert through at a fixed address, with failing keys, a queue and the
     if (isBroken) throw new TerminalError('no price')
   }
   const endpoint = running.use(
-    await serveServices([
-      object({ name: 'Cart', handlers: { add }, options: { retryPolicy: { maxInterval: 2_000 } } }),
-      service({ name: 'Price', handlers: { quote } }),
-    ]),
+    await serveServices(
+      [
+        object({ name: 'Cart', handlers: { add }, options: { retryPolicy: { maxInterval: 2_000 } } }),
+        service({ name: 'Price', handlers: { quote } }),
+      ],
+      node,
+    ),
   )
   await developer.register(endpoint)
   await repeat(20, 'call', 'Cart/a/add')

@@ -33,17 +33,20 @@ const createCode = (needsReview: (job: number) => boolean, countJob: () => numbe
 }
 
 /** Starts three loops, and waits for 90 jobs. `release` restarts the service in place, and registers it by force. */
-const startLoops = async ({ running, developer, until }: Server, needsReview: (job: number) => boolean) => {
+const startLoops = async (
+  { running, node, developer, until }: Server,
+  needsReview: (job: number) => boolean,
+) => {
   let jobs = 0
   const countJob = (): number => jobs++
-  let endpoint = running.use(await serveServices(createCode(needsReview, countJob)))
+  let endpoint = running.use(await serveServices(createCode(needsReview, countJob), node))
   await developer.register(endpoint)
   const start = () => Promise.all(['a', 'b', 'c'].map((key) => developer.send(`Loop/${key}/start`)))
   const loops = await start()
   await until(90, "target_service_name = 'Job'")
   const release = async (next = needsReview): Promise<void> => {
     await endpoint[Symbol.asyncDispose]()
-    endpoint = running.use(await serveServices(createCode(next, countJob), endpoint.port))
+    endpoint = running.use(await serveServices(createCode(next, countJob), endpoint))
     await developer.register(endpoint, { force: true })
   }
   return { loops, start, release }
@@ -79,7 +82,7 @@ describe.for(['1.8.1', '1.6.2'] as const)('verify on Restate %s', (version) => {
   const test = it.skipIf(lacksServer(version))
 
   test('passes unchanged code whose calls wait for a review, but not code that loses its signal', async () => {
-    const server = await startOwnServer({}, version)
+    const server = await startOwnServer({ version })
     // A lull shows how quick the other jobs are, so that those which wait count as late.
     const { release } = await startLoops(server, (job) => job % 4 === 0 && (job < 30 || job >= 54))
     await release()
@@ -95,7 +98,7 @@ describe.for(['1.8.1', '1.6.2'] as const)('verify on Restate %s', (version) => {
   })
 
   test('passes a young workflow whose orders wait, and is undecided after its promise is renamed', async () => {
-    const server = await startOwnServer({}, version)
+    const server = await startOwnServer({ version })
     const { deploy, keepCalling, until, judged } = server
     const findProblems = async (...args: readonly string[]) =>
       (await judged(...args)).findings.filter(({ check }) => check === 'services/calls-succeed')
@@ -128,7 +131,7 @@ describe.for(['1.8.1', '1.6.2'] as const)('verify on Restate %s', (version) => {
   })
 
   test('passes endless loops that were cancelled for the release, and started again', async () => {
-    const server = await startOwnServer({}, version)
+    const server = await startOwnServer({ version })
     const { loops, start, release } = await startLoops(server, () => false)
     for (const id of loops) await server.developer.admin('PATCH', `/invocations/${id}/cancel`)
     await server.until(3, "target_service_name = 'Loop' AND status = 'completed'")

@@ -15,7 +15,7 @@ let node: LocalNode
 let developer: Developer
 
 beforeAll(async () => {
-  const cluster = resources.use(await startCluster({ driver: 'processes', nodes: 1 }))
+  const cluster = resources.use(await startCluster({ nodes: 1 }))
   await cluster.provision({ partitions: 1 })
   await cluster.waitUntilServing({ settled: false })
   node = cluster.node('n1')
@@ -24,7 +24,7 @@ beforeAll(async () => {
 afterAll(() => resources.disposeAsync())
 
 const serve = async (...services: Parameters<typeof serveServices>[0]) =>
-  resources.use(await serveServices(services))
+  resources.use(await serveServices(services, node))
 
 const ask = async (...args: readonly string[]) =>
   JSON.parse((await preflight([...args, '--admin-url', node.adminUrl, '-o', 'json'])).stdout) as {

@@ -24,12 +24,12 @@ it('passes a release whose first calls are slow, and fails one that stays slow',
 })
 
 it('passes a restart at a fixed address, and reports its downtime', async () => {
-  const { running, developer, keepCalling, until, ask } = await startOwnServer()
+  const { running, developer, keepCalling, until, ask, node } = await startOwnServer()
   const code = [
     service({ name: 'Cart', handlers: { add: works } }),
     object({ name: 'Stock', handlers: { add: works } }),
   ]
-  const old = await serveServices(code)
+  const old = await serveServices(code, node)
   await developer.register(old)
   for (const target of ['Cart/add', 'Stock/main/add']) keepCalling(target, 250)
   await until(40, "status = 'completed'")
@@ -37,7 +37,7 @@ it('passes a restart at a fixed address, and reports its downtime', async () => 
   await old[Symbol.asyncDispose]()
   const verified = ask('verify', '--since', since, '-o', 'json')
   await until(6, "status <> 'completed' AND created_at < now() - INTERVAL '12 seconds'")
-  running.use(await serveServices(code, old.port))
+  running.use(await serveServices(code, old))
   expect(JSON.parse((await verified).stdout)).toMatchObject({
     exitCode: 0,
     downtime: { hasEnded: true, open: 0 },

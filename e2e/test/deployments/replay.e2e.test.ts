@@ -20,7 +20,7 @@ const resources = new AsyncDisposableStack()
 afterAll(() => resources.disposeAsync())
 
 const start = async (version: ServerVersion, stack: AsyncDisposableStack): Promise<LocalNode> => {
-  const cluster = stack.use(await startCluster({ driver: 'processes', nodes: 1, version }))
+  const cluster = stack.use(await startCluster({ nodes: 1, version }))
   await cluster.provision({ partitions: 2 })
   await cluster.waitUntilServing({ settled: false })
   return cluster.node('n1')
@@ -46,8 +46,8 @@ const order = (name: string, code: 'old' | 'new', label: string = code) =>
     options: { inactivityTimeout: { seconds: 1 } },
   })
 
-const copyOf = async (name: string, code: 'old' | 'new') =>
-  resources.use(await serveServices([order(name, code, 'copy')])).uri
+const copyOf = async (node: LocalNode, name: string, code: 'old' | 'new') =>
+  resources.use(await serveServices([order(name, code, 'copy')], node)).uri
 
 /** Starts calls, and waits until each has recorded its second step. */
 const open = async (
@@ -90,15 +90,15 @@ describe('Restate 1.8', () => {
   afterAll(() => own.disposeAsync())
 
   it('moves exactly the calls that fit, as can-i remove deployment advises', async () => {
-    const old = await developer.register(resources.use(await serveServices([order('Order', 'old')])))
+    const old = await developer.register(resources.use(await serveServices([order('Order', 'old')], node)))
     const [express, first, second, failing] = await open(developer, 'Order', [
       'express',
       'sleep',
       'sleep',
       'fail',
     ])
-    const latest = await developer.register(resources.use(await serveServices([order('Order', 'new')])))
-    const copy = await copyOf('Order', 'new')
+    const latest = await developer.register(resources.use(await serveServices([order('Order', 'new')], node)))
+    const copy = await copyOf(node, 'Order', 'new')
 
     const { nextSteps } = await ask(node, 'can-i', 'remove', 'deployment', old)
     expect(nextSteps.map(({ command }) => command)).toContain(
@@ -153,15 +153,15 @@ describe('Restate 1.8', () => {
   })
 
   it('answers can-i register for a known address only after a replay', async () => {
-    const { uri } = resources.use(await serveServices([order('Known', 'old')]))
+    const { uri } = resources.use(await serveServices([order('Known', 'old')], node))
     const id = await developer.register({ uri })
     await open(developer, 'Known', ['express'])
     const canI = (...flags: readonly string[]) => ask(node, 'can-i', 'register', uri, ...flags)
 
     expect(await canI()).toMatchObject({ exitCode: 3, rule: 'code-unknown' })
     expect(await canI('--accept', `changed-code:${id}`)).toMatchObject({ exitCode: 0 })
-    expect(await canI('--replay-on', await copyOf('Known', 'old'))).toMatchObject({ exitCode: 0 })
-    expect(await canI('--replay-on', await copyOf('Known', 'new'))).toMatchObject({
+    expect(await canI('--replay-on', await copyOf(node, 'Known', 'old'))).toMatchObject({ exitCode: 0 })
+    expect(await canI('--replay-on', await copyOf(node, 'Known', 'new'))).toMatchObject({
       exitCode: 5,
       rule: 'replay-fails',
       blockers: [
@@ -186,12 +186,12 @@ describe('Restate 1.8', () => {
   })
 
   it('fails the action, alone and with register', async () => {
-    const { uri } = resources.use(await serveServices([order('Pulled', 'old')]))
+    const { uri } = resources.use(await serveServices([order('Pulled', 'old')], node))
     await developer.register({ uri })
     await open(developer, 'Pulled', ['express'])
     const installation = inject('installation')
     const done = new Map([['install', new Map([['folder', installation]])]])
-    const inputs = { 'admin-url': node.adminUrl, 'replay-on': await copyOf('Pulled', 'new') }
+    const inputs = { 'admin-url': node.adminUrl, 'replay-on': await copyOf(node, 'Pulled', 'new') }
     const summary = expect.stringContaining('step 2 was a sleep')
     expect(await runAction(await readAction(), inputs, installation, { done })).toMatchObject({
       exitCode: 1,
@@ -217,6 +217,7 @@ describe('Restate 1.8', () => {
             journalValueCodecProvider,
             logger: () => undefined,
           }),
+          node,
         ),
       )
     await developer.register(await serve('old', 'old'))
@@ -242,20 +243,23 @@ describe('Restate 1.8', () => {
 
   it('accepts a timeout that has fired while the service was failing', async () => {
     const late = (isDown: boolean) =>
-      serveServices([
-        service({
-          name: 'Late',
-          handlers: {
-            run: async (ctx: Context) => {
-              try {
-                await ctx.awakeable().promise.orTimeout(1)
-              } catch (error) {
-                throw isDown ? new Error('down') : error
-              }
+      serveServices(
+        [
+          service({
+            name: 'Late',
+            handlers: {
+              run: async (ctx: Context) => {
+                try {
+                  await ctx.awakeable().promise.orTimeout(1)
+                } catch (error) {
+                  throw isDown ? new Error('down') : error
+                }
+              },
             },
-          },
-        }),
-      ])
+          }),
+        ],
+        node,
+      )
     await developer.register(resources.use(await late(true)))
     const id = await vi.waitFor(() => developer.send('Late/run'), 60_000)
     const fired = `SELECT id FROM sys_journal WHERE id = '${id}' AND entry_type = 'Notification: Sleep'`
@@ -270,11 +274,11 @@ describe('Restate 1.8', () => {
   })
 
   it('reports an SDK that is older than the journal', async () => {
-    await developer.register(resources.use(await serveServices([order('Stale', 'old')])))
+    await developer.register(resources.use(await serveServices([order('Stale', 'old')], node)))
     await open(developer, 'Stale', ['sleep'])
     const stale = oldSdk.service({ name: 'Stale', handlers: { run: async () => undefined } })
     const { uri } = resources.use(
-      await serveEndpoint(oldSdk.createEndpointHandler({ services: [stale], logger: () => undefined })),
+      await serveEndpoint(oldSdk.createEndpointHandler({ services: [stale], logger: () => undefined }), node),
     )
     expect(await ask(node, 'replay', uri)).toMatchObject({ exitCode: 1, groups: [{ cause: 'protocol' }] })
   })
@@ -285,8 +289,8 @@ it('is unknown on Restate 1.6, unless no call is open', async ({ skip }) => {
   await using own = new AsyncDisposableStack()
   const node = await start('1.6.2', own)
   const developer = developerAt(node)
-  await developer.register(resources.use(await serveServices([order('Order', 'old')])))
-  const copy = await copyOf('Order', 'old')
+  await developer.register(resources.use(await serveServices([order('Order', 'old')], node)))
+  const copy = await copyOf(node, 'Order', 'old')
   expect(await ask(node, 'replay', copy)).toMatchObject({ exitCode: 0, calls: { open: 0 } })
   await open(developer, 'Order', ['sleep'])
   expect(await ask(node, 'replay', copy)).toMatchObject({

@@ -18,7 +18,7 @@ import { program } from '../../src/program.ts'
 const shellcheck = program('ShellCheck', 'shellcheck')
 export const resources = new AsyncDisposableStack()
 afterAll(() => resources.disposeAsync())
-const cluster = resources.use(await startCluster({ driver: 'processes', nodes: 1 }))
+export const cluster = resources.use(await startCluster({ nodes: 1 }))
 await cluster.provision({ partitions: 1 })
 await cluster.waitUntilServing({ settled: false })
 export const { adminUrl, ingressUrl } = cluster.node('n1')
@@ -42,11 +42,11 @@ export const throws = after((context) =>
 
 export const cart = (name: string, add: Handler, others = {}) =>
   service({ name, handlers: { add, ...others } })
-export const serve = async (...services: Services) => resources.use(await serveServices(services))
+export const serve = async (...services: Services) => resources.use(await serveServices(services, cluster))
 export const release = async (...services: Services) => developer.register(await serve(...services))
 export const releaseOlder = async (...services: olderSdk.ServiceDefinition<string, unknown>[]) => {
   const handler = olderSdk.createEndpointHandler({ services, logger: () => undefined })
-  return developer.register(resources.use(await serveEndpoint(handler)))
+  return developer.register(resources.use(await serveEndpoint(handler, cluster)))
 }
 
 export const callOften = async (target: string): Promise<void> => {

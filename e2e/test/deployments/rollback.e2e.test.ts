@@ -16,6 +16,7 @@ import {
   allAre,
   callOften,
   cart,
+  cluster,
   developer,
   type Handler,
   ingressUrl,
@@ -235,7 +236,7 @@ describe.concurrent('the rollback', () => {
   it('moves only the calls that do not fit the new steps at a fixed address', async () => {
     const reordered: Handler = (context, item) => context.sleep(1).then(() => works(context, item))
     let add = works
-    const first = await serveServices([cart('Fixed', (context, item) => add(context, item))])
+    const first = await serveServices([cart('Fixed', (context, item) => add(context, item))], cluster)
     const id = await developer.register(first)
     await callOften('Fixed/add')
     // These calls are still open when their code is replaced.
@@ -244,7 +245,7 @@ describe.concurrent('the rollback', () => {
     await allAre(before, 'journal_size >= 3')
     await developer.register(first, { force: true })
     await first[Symbol.asyncDispose]()
-    resources.use(await serveServices([cart('Fixed', reordered)], first.port))
+    resources.use(await serveServices([cart('Fixed', reordered)], first))
     const healthy = await send('Fixed/add', 2, -1)
     await allAre(before, "id IN (SELECT id FROM sys_journal_events WHERE event_json LIKE '%RT0016%')")
     expect(await verify('Fixed')).toEqual(result(1, 'at a new address'))
@@ -350,13 +351,13 @@ describe.concurrent('the rollback', () => {
   })
 
   it('changes nothing if the old endpoint is down or has other code, after another release, and after an error', async () => {
-    const old = await serveServices([cart('Quiet', works)])
+    const old = await serveServices([cart('Quiet', works)], cluster)
     await developer.register(old)
     await release(cart('Quiet', works))
     expect(await verify('Quiet', '--for', '1s')).toEqual(result(3, /The release is live.*sh Quiet.sh/))
     await old[Symbol.asyncDispose]()
     expect(await rollBack('Quiet')).toEqual(result(2, 'The registration failed'))
-    resources.use(await serveServices([cart('Quiet', works, { other: works })], old.port))
+    resources.use(await serveServices([cart('Quiet', works, { other: works })], old))
     expect(await rollBack('Quiet')).toEqual(result(2, 'no longer runs the code'))
     const id = await release(cart('Quiet', works))
     expect(await rollBack('Quiet')).toEqual(result(2, 'Another release was registered'))

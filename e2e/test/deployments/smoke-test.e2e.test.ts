@@ -15,7 +15,7 @@ let node: LocalNode
 let developer: Developer
 
 beforeAll(async () => {
-  const cluster = resources.use(await startCluster({ driver: 'processes', nodes: 1 }))
+  const cluster = resources.use(await startCluster({ nodes: 1 }))
   await cluster.provision({ partitions: 1 })
   await cluster.waitUntilServing({ settled: false })
   node = cluster.node('n1')
@@ -28,7 +28,7 @@ const release = async (name: string, isBroken = false): Promise<string> => {
     await context.sleep(2_000)
     if (isBroken) throw new TerminalError('no price')
   }
-  const endpoint = resources.use(await serveServices([service({ name, handlers: { add } })]))
+  const endpoint = resources.use(await serveServices([service({ name, handlers: { add } })], node))
   await developer.register(endpoint)
   return endpoint.uri
 }

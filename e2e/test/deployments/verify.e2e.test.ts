@@ -56,7 +56,7 @@ describe.each(availableVersions())('verify on Restate %s', (version) => {
   let developer: Developer
 
   beforeAll(async () => {
-    const cluster = resources.use(await startCluster({ driver: 'processes', nodes: 1, version }))
+    const cluster = resources.use(await startCluster({ nodes: 1, version }))
     await cluster.provision({ partitions: 2 })
     await cluster.waitUntilServing({ settled: false })
     node = cluster.node('n1')
@@ -65,7 +65,7 @@ describe.each(availableVersions())('verify on Restate %s', (version) => {
   afterAll(() => resources.disposeAsync())
 
   const serve = async (...args: Parameters<typeof definition>) =>
-    resources.use(await serveServices([definition(...args)]))
+    resources.use(await serveServices([definition(...args)], node))
 
   /** Calls both handlers five times a second, until it is disposed. */
   const callers = (name: string): Disposable => {
@@ -252,7 +252,7 @@ describe.each(availableVersions())('verify on Restate %s', (version) => {
     const handlerOf = (...args: Parameters<typeof definition>) =>
       createEndpointHandler({ services: [definition(...args)], logger: () => undefined })
     let code = handlerOf('Forced', works)
-    await using endpoint = await serveEndpoint((request, response) => code(request, response))
+    await using endpoint = await serveEndpoint((request, response) => code(request, response), node)
     using _ = callers('Forced')
     await developer.register(endpoint)
     expect(await verify('--min-calls', '40')).toMatchObject({ exitCode: 0 })

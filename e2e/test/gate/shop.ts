@@ -51,7 +51,7 @@ export const startShop = async (
   // The queries of this wait need memory, and a single node has no leaders to move.
   if (nodes > 1) await cluster.waitUntilServing()
   const developer = developerAt(cluster.node('n1'))
-  const shop = running.use(openShop(developer))
+  const shop = running.use(openShop(cluster.node('n1')))
   const endpoint = await shop.serve()
   await vi.waitFor(() => developer.register(endpoint), eventually)
   const callEverywhere = () =>

@@ -6,7 +6,7 @@ import { preflight } from '../../src/preflight.ts'
 it.for(['1.7.12', '1.8.1'] as const)(
   'waits until the peers of a restarted node see it as alive: %s',
   async (version) => {
-    await using cluster = await startCluster({ driver: 'processes', version })
+    await using cluster = await startCluster({ version })
     const [n1, n2, n3] = [cluster.node('n1'), cluster.node('n2'), cluster.node('n3')]
     await cluster.provision({ partitions: 4 })
     await cluster.waitUntilServing()

@@ -37,7 +37,7 @@ describe('waiting for a real cluster', () => {
   let address = ''
 
   beforeAll(async () => {
-    cluster = await startCluster({ driver: 'processes', nodes: 3 })
+    cluster = await startCluster({ nodes: 3 })
     all = cluster.addresses.join(',')
     address = cluster.addresses[0] ?? ''
   })
@@ -115,7 +115,7 @@ describe('waiting for a real cluster', () => {
 
   it('an earlier snapshot distinguishes a cluster that lost everything from a new one', async () => {
     await Promise.all(cluster.nodes.map((node) => node.kill()))
-    for (const { dataDir } of cluster.nodes) await rename(dataDir ?? '', `${dataDir}.away`)
+    for (const { dataDir } of cluster.nodes) await rename(dataDir, `${dataDir}.away`)
     await Promise.all(cluster.nodes.map((node) => node.start()))
     const fresh = await check(all)
     expect(problems(fresh)).toEqual(['provisioning/cluster-provisioned not-provisioned cluster'])
@@ -136,8 +136,8 @@ describe('waiting for a real cluster', () => {
             after: async () => {
               await Promise.all(cluster.nodes.map((node) => node.kill()))
               for (const { dataDir } of cluster.nodes) {
-                await rm(dataDir ?? '', { recursive: true })
-                await rename(`${dataDir}.away`, dataDir ?? '')
+                await rm(dataDir, { recursive: true })
+                await rename(`${dataDir}.away`, dataDir)
               }
               await Promise.all(cluster.nodes.map((node) => node.start()))
             },

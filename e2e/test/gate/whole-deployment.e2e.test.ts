@@ -34,10 +34,10 @@ const listen = async (listener: RequestListener): Promise<string> => {
 }
 
 const serve = async (...services: Parameters<typeof serveServices>[0]) =>
-  resources.use(await serveServices(services))
+  resources.use(await serveServices(services, node))
 
 beforeAll(async () => {
-  const cluster = resources.use(await startCluster({ driver: 'processes', nodes: 1 }))
+  const cluster = resources.use(await startCluster({ nodes: 1 }))
   await cluster.provision({ partitions: 2 })
   await cluster.waitUntilServing({ settled: false })
   node = cluster.node('n1')

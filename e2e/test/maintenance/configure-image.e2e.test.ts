@@ -47,6 +47,6 @@ it.skipIf(lacksServer('1.5.3'))('can-i configure judges the version of an image'
   await expect(node.start({ version: '1.5.3' })).rejects.toThrow('its process exited with 1')
 
   // The server can exit before it has logged why. Without the data, the same start works.
-  await rm(node.dataDir ?? '', { recursive: true })
+  await rm(node.dataDir, { recursive: true })
   await expect(node.start({ version: '1.5.3' })).resolves.toBeUndefined()
 })

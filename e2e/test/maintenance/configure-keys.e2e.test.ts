@@ -137,7 +137,7 @@ describe.each(availableVersions())('the keys of Restate %s', (version) => {
   it('are compared with a cluster, whose node does not start with another name for the cluster', async () => {
     await using cluster = await startCluster({ driver: 'processes', nodes: 1, version, clusterName: 'shop' })
     const compare = (text: string) => ask(server, text, '-s', cluster.node('n1').address)
-    const names = `cluster-name = "shop"\nnode-name = "n1"\nbase-dir = "${dirname(cluster.node('n1').dataDir ?? '')}"\n`
+    const names = `cluster-name = "shop"\nnode-name = "n1"\nbase-dir = "${dirname(cluster.node('n1').dataDir)}"\n`
     const withoutEffect = ({ notes }: { readonly notes: readonly string[] }) =>
       notes.filter((note) => note.includes('has no effect')).map((note) => note.split('. ')[1])
     expect(await compare(names)).toMatchObject({

@@ -5,7 +5,7 @@ import { eventually } from '../../src/eventually.ts'
 import { check, preflight } from '../../src/preflight.ts'
 
 it('can-i does not rely on a node that answers, but that gossip counts as dead', async () => {
-  await using cluster = await startCluster({ driver: 'processes', nodes: 3 })
+  await using cluster = await startCluster({ nodes: 3 })
   await cluster.provision({ partitions: 2 })
   await cluster.waitUntilServing({ settled: false })
   const canStop = async (...args: readonly string[]) => {
@@ -51,7 +51,6 @@ it.each(availableVersions())(
   'the clocks of Restate %s are read, with and without the admin role',
   async (version) => {
     await using cluster = await startCluster({
-      driver: 'processes',
       version,
       nodes: [{}, { roles: ['worker', 'log-server'] }],
     })

@@ -27,7 +27,7 @@ const waitForCaches = (cluster: LocalCluster, key = 'partition_table') =>
 const env = { RESTATE_METADATA_UPDATE_INTERVAL: '200ms' }
 
 it('forbids restarts without a history until the partition table is corrected, which keeps all state', async () => {
-  await using cluster = await startCluster({ driver: 'processes', nodes: 3, env })
+  await using cluster = await startCluster({ nodes: 3, env })
   await cluster.provision({ partitions: 2 })
   await cluster.waitUntilServing()
   await using witness = await startWitness(cluster)
@@ -55,7 +55,7 @@ it('forbids restarts without a history until the partition table is corrected, w
 })
 
 it('needs another restart of a node that has started during a gap, as the page says', async () => {
-  await using cluster = await startCluster({ driver: 'processes', nodes: 1, env })
+  await using cluster = await startCluster({ nodes: 1, env })
   await cluster.provision({ partitions: 2 })
   await cluster.waitUntilServing()
   await using witness = await startWitness(cluster)
@@ -95,7 +95,7 @@ const editsOfSegments: Record<string, (chain: Segment[], other: Segment[]) => [n
 }
 
 it('forbids restarts without a history until the segments of a log are corrected, which keeps all state', async () => {
-  await using cluster = await startCluster({ driver: 'processes', nodes: 3, env })
+  await using cluster = await startCluster({ nodes: 3, env })
   await cluster.provision({ partitions: 2 })
   await cluster.waitUntilServing()
   await using witness = await startWitness(cluster)

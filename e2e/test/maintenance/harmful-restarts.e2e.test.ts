@@ -252,7 +252,7 @@ it('runs no script after a medium custom finding that forbids restarts, unless i
 
 it('removes a node that has stayed dead after a restore of all volumes', async () => {
   const { cluster, witness, ...user } = await startAudited({ nodes: 3 })
-  const disks = cluster.nodes.map(({ dataDir = '' }) => dataDir)
+  const disks = cluster.nodes.map(({ dataDir }) => dataDir)
   const { counts } = witness.tally
   for (const node of cluster.nodes) await node.pause()
   for (const disk of disks) await execa('cp', ['-a', disk, `${disk}.backup`])

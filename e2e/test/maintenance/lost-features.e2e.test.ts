@@ -11,7 +11,7 @@ it('restarts no node after one has run 1.6.2 by mistake, until that charges no p
 }) => {
   skip(lacksServer('1.6.2'))
   const env = { RESTATE_METADATA_UPDATE_INTERVAL: '200ms' }
-  await using cluster = await startCluster({ driver: 'processes', nodes: 3, version: '1.7.12', env })
+  await using cluster = await startCluster({ nodes: 3, version: '1.7.12', env })
   await cluster.provision({ partitions: 4 })
   await cluster.waitUntilServing({ settled: false })
   await using witness = await startWitness(cluster)

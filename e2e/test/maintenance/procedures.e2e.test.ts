@@ -61,7 +61,7 @@ describe.skipIf(minio.skip)('a single node that is restored, grows and shrinks',
     await counter.callAll(cluster.node('n1'), 120_000)
     await ctl('snapshots', 'create', '--trim-log')
     const node = cluster.node('n1')
-    const [data, backup] = [node.dataDir ?? '', fixture('backup-of-n1')]
+    const [data, backup] = [node.dataDir, fixture('backup-of-n1')]
     await node.stopGracefully()
     await cp(data, backup, { recursive: true, filter: (path) => !path.endsWith('.sock') })
     await rm(data, { recursive: true })

@@ -17,7 +17,7 @@ import {
 /** The bucket keeps snapshots with counts that the restore has undone. */
 const startRestored = async () => {
   const { cluster, witness } = await startWithCounters()
-  const disks = cluster.nodes.map(({ dataDir = '' }) => dataDir)
+  const disks = cluster.nodes.map(({ dataDir }) => dataDir)
   const { counts } = witness.tally
   for (const node of cluster.nodes) await node.pause()
   for (const disk of disks) await execa('cp', ['-a', disk, `${disk}.backup`])

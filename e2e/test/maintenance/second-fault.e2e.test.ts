@@ -32,7 +32,7 @@ describe('following the output keeps all calls and all state', () => {
     await ctl('nodes', 'set-storage-state', '--nodes', await idOf('n2'), '--storage-state', 'read-only')
     const node = cluster.node('n3')
     await node.kill()
-    await rm(join(node.dataDir ?? '', 'log-store'), { recursive: true })
+    await rm(join(node.dataDir, 'log-store'), { recursive: true })
     await node.start().catch(() => undefined)
     await node.untilGone()
     const id = 'health/log-storage-intact'

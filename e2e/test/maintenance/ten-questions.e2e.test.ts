@@ -39,7 +39,7 @@ describe.skipIf(skip)(`ten questions in a row${skip === undefined ? '' : ` (skip
 
   beforeEach(async () => {
     running = new AsyncDisposableStack()
-    cluster = running.use(await startCluster({ driver: 'processes', nodes: 3 }))
+    cluster = running.use(await startCluster({ nodes: 3 }))
     await cluster.provision({ partitions: 2 })
     await cluster.waitUntilServing()
     counter = running.use(await counterIn(cluster))

@@ -26,7 +26,7 @@ describe('a rolling upgrade from 1.7.12 to 1.8.1 under load', () => {
   const end = new AbortController()
 
   beforeAll(async () => {
-    cluster = await startCluster({ driver: 'processes', nodes: 3, version: '1.7.12' })
+    cluster = await startCluster({ nodes: 3, version: '1.7.12' })
     await cluster.provision({ partitions: 6 })
     await cluster.waitUntilServing({ settled: false })
     counter = await counterIn(cluster)
@@ -91,7 +91,7 @@ describe.concurrent('versions of nodes', () => {
     ['1.7.12', 'finding', [['needs-newer', 'high']]],
     ['1.8.1', 'finding', [['needs-settings', 'info']]],
   ] as const)('show whether a downgrade from %s is possible', async (version, outcome, expected) => {
-    await using cluster = await startCluster({ driver: 'processes', nodes: 1, version })
+    await using cluster = await startCluster({ nodes: 1, version })
     await cluster.provision({ partitions: 1 })
     await cluster.waitUntilServing({ settled: false })
     const id = 'consistency/downgrade-possible'
@@ -105,7 +105,6 @@ describe.concurrent('versions of nodes', () => {
 
   it('can ignore settings of the previous one, which is reported', async () => {
     await using cluster = await startCluster({
-      driver: 'processes',
       nodes: [{ env: { RESTATE_EXPERIMENTAL_ENABLE_PROTOCOL_V7: 'true' } }],
       version: '1.7.12',
     })
@@ -134,7 +133,6 @@ describe.concurrent('versions of nodes', () => {
   }) => {
     skip(lacksServer('1.6.2'))
     await using cluster = await startCluster({
-      driver: 'processes',
       nodes: [{}, { deferred: true }],
       version: '1.6.2',
     })

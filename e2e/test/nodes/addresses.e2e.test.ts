@@ -111,7 +111,7 @@ describe('a cluster whose addresses change', () => {
   })
 
   it('recovers by following the advice if all nodes have new addresses', async () => {
-    const baseDir = dirname(cluster.node('n1').dataDir ?? '')
+    const baseDir = dirname(cluster.node('n1').dataDir)
     for (const node of cluster.nodes) await node.kill()
 
     const env = { RESTATE_BASE_DIR: baseDir }

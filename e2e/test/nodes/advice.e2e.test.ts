@@ -48,7 +48,7 @@ describe('the advice of a finding solves it', () => {
   const node = (name: string) => cluster.node(name)
   const { idOf, ctl, replicasOf, outsiderOf, ledBy, restart } = operatorOf(() => cluster)
   const edits = handEdits(operatorOf(() => cluster))
-  const volume = () => join(node('n3').dataDir ?? '', 'log-store')
+  const volume = () => join(node('n3').dataDir, 'log-store')
 
   /** An audit, and a check that only runs if it is selected. */
   const withReplicas = ['audit', 'provisioning', 'health', 'consistency', 'consistency/replicas-settled']
@@ -343,7 +343,7 @@ describe('the advice of a finding solves it', () => {
           finds: ['consistency/raft-members-keep-up store-lost'],
           provoke: async () => {
             await node('n3').kill()
-            await rm(join(node('n3').dataDir ?? '', 'replicated-metadata-server'), { recursive: true })
+            await rm(join(node('n3').dataDir, 'replicated-metadata-server'), { recursive: true })
             await node('n3').start()
           },
         },

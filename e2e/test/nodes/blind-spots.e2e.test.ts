@@ -115,7 +115,7 @@ describe('a single node', () => {
   it('is not cut off from its data by other settings', async () => {
     await using cluster = await singleNode({ clusterName: 'shop' })
     await cluster.waitUntilServing({ settled: false })
-    const { dataDir = '', version } = cluster.node('n1')
+    const { dataDir, version } = cluster.node('n1')
     const ask = async (baseDir: string, more = '') => {
       const toml = `cluster-name = "shop"\nnode-name = "n1"\nbase-dir = "${baseDir}"\n${more}`
       return shown(
@@ -250,7 +250,7 @@ describe('one of three nodes', () => {
       await fetch(`${bucket}/${key}`, { method: 'PUT', body: 'cut short' })
     const node = cluster.node('n3')
     await node.kill()
-    await rm(join(node.dataDir ?? '', 'db'), { recursive: true })
+    await rm(join(node.dataDir, 'db'), { recursive: true })
     await node.start()
     await untilShown(cluster, ['check', '--settle', '0'], /^1 .* HIGH Partitions? .* failing to start on n3/)
     // Restate only takes a new snapshot of a partition that has changed.
@@ -274,7 +274,7 @@ describe('one of three nodes', () => {
     await cluster.provision({ partitions: 2 })
     await cluster.waitUntilServing()
     const [node, id = ''] = [cluster.node('n3'), (await cluster.nodeIds()).get('n3')]
-    const database = join(node.dataDir ?? '', 'replicated-metadata-server')
+    const database = join(node.dataDir, 'replicated-metadata-server')
     await node.kill()
     await writeFile(join(database, 'CURRENT'), 'damaged')
     await expect(node.start()).rejects.toThrow()

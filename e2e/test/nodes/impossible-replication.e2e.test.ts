@@ -14,7 +14,7 @@ describe('three nodes in one region', () => {
   let cluster: LocalCluster
   beforeAll(async () => {
     const nodes = ['eu.a', 'eu.b', 'eu.c'].map((location) => ({ env: { RESTATE_LOCATION: location } }))
-    cluster = await startCluster({ driver: 'processes', nodes })
+    cluster = await startCluster({ nodes })
   })
   afterAll(() => cluster.stop())
 

@@ -17,7 +17,6 @@ describe('a cluster with data in two zones', () => {
 
   beforeAll(async () => {
     cluster = await startCluster({
-      driver: 'processes',
       nodes: [at('eu.a'), at('eu.a'), at('eu.b'), { roles: ['log-server', 'worker'] }],
     })
     address = cluster.addresses[0] ?? ''
@@ -154,7 +153,7 @@ describe('a cluster of five nodes with data in two regions', () => {
   let cluster: LocalCluster
   beforeAll(async () => {
     const locations = ['eu.a', 'eu.b', 'us.a', 'us.b', 'us.c']
-    cluster = await startCluster({ driver: 'processes', nodes: locations.map(at) })
+    cluster = await startCluster({ nodes: locations.map(at) })
     const replication = '{region: 2, node: 3}'
     await cluster.provision({ logReplication: replication, partitionReplication: replication, partitions: 2 })
     await cluster.waitUntilServing({ settled: false })

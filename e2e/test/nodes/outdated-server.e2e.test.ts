@@ -5,7 +5,6 @@ import { solve } from '../../src/solve.ts'
 it('the advice for a server that is too old for its partitions solves it', async ({ skip }) => {
   skip(lacksServer('1.6.2'))
   await using cluster = await startCluster({
-    driver: 'processes',
     version: '1.7.12',
     nodes: [{}, {}, { version: '1.6.2', roles: ['worker', 'log-server'], deferred: true }],
     // A feature that 1.6 does not support. 1.8 uses it by default, but a 1.6 server cannot even read why it is blocked there.

@@ -20,7 +20,6 @@ describe('the work of a cluster', () => {
       JSON.stringify({ checks: { 'health/nodes-have-work': { options: { minMinutes: 0 } } } }),
     )
     cluster = await startCluster({
-      driver: 'processes',
       nodes: [{}, {}, {}, { roles: ['worker', 'log-server'], deferred: true }],
     })
     await cluster.provision({ partitions })

@@ -11,7 +11,7 @@ import { startWitness } from '../../src/witness.ts'
 const eager = { RESTATE_AUTO_PROVISION: 'true' }
 
 it('the advice about the replication and the settings of nodes solves its findings', async () => {
-  await using cluster = await startCluster({ driver: 'processes', env: { RESTATE_DEFAULT_REPLICATION: '2' } })
+  await using cluster = await startCluster({ env: { RESTATE_DEFAULT_REPLICATION: '2' } })
   await cluster.provision({ partitions: 4 })
   await cluster.waitUntilServing()
   const { ctl, restart } = operatorOf(() => cluster)
@@ -59,7 +59,6 @@ it('the advice about the replication and the settings of nodes solves its findin
 
 it('the advice gives logs the configured replication if Restate does not', async () => {
   await using cluster = await startCluster({
-    driver: 'processes',
     env: { RESTATE_DEFAULT_REPLICATION: '2', RESTATE_BIFROST__DISABLE_AUTO_IMPROVEMENT: 'true' },
   })
   await cluster.provision({ partitions: 4 })
@@ -93,7 +92,7 @@ const survives = 'health/survives-node-loss'
 const growCluster = async (env: Readonly<Record<string, string>>, late: number, partitions = 4) => {
   const logServer = { deferred: true, env: { RESTATE_ROLES: '["log-server","metadata-server"]' } }
   const nodes = [{}, {}, ...Array.from({ length: late }, () => logServer)]
-  const cluster = await startCluster({ driver: 'processes', nodes, env })
+  const cluster = await startCluster({ nodes, env })
   onTestFinished(() => cluster.stop())
   await cluster.provision({ partitions, logReplication: 2, partitionReplication: 2 })
   await cluster.waitUntilServing()

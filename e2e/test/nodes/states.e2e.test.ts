@@ -252,7 +252,7 @@ describe('the states of a cluster of processes', () => {
   it('are degraded after the loss of a log store, and a finding reports the loss', async () => {
     const n4 = node('n4')
     await n4.kill()
-    await rename(join(n4.dataDir ?? '', 'log-store'), join(n4.dataDir ?? '', 'log-store.lost'))
+    await rename(join(n4.dataDir, 'log-store'), join(n4.dataDir, 'log-store.lost'))
     // It may or may not answer before it notices the loss. Both are fine.
     await n4.start().catch(() => undefined)
     await n4.untilGone()

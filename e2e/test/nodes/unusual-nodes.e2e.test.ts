@@ -146,7 +146,7 @@ describe('nodes with a wrong name', () => {
     const env = {
       RESTATE_NODE_NAME: 'n3',
       RESTATE_FORCE_NODE_ID: id.slice(1),
-      RESTATE_BASE_DIR: join(copy.dataDir ?? '', 'own'),
+      RESTATE_BASE_DIR: join(copy.dataDir, 'own'),
     }
     // It may exit before it answers.
     await copy.start({ env }).catch(() => undefined)

@@ -40,7 +40,7 @@ const write = async (files: Readonly<Record<string, string | object>>): Promise<
 }
 
 beforeAll(async () => {
-  cluster = resources.use(await startCluster({ driver: 'processes', nodes: 1 }))
+  cluster = resources.use(await startCluster({ nodes: 1 }))
   await cluster.provision({ partitions: 2 })
   await cluster.waitUntilServing({ settled: false })
   developer = developerAt(cluster.node('n1'))
@@ -73,7 +73,7 @@ beforeAll(async () => {
 afterAll(() => resources.disposeAsync())
 
 const serve = async (...services: Parameters<typeof serveServices>[0]) =>
-  resources.use(await serveServices(services))
+  resources.use(await serveServices(services, cluster))
 
 const cron = (onMaxAttempts: 'pause' | 'kill') =>
   serve(

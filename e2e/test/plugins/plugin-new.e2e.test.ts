@@ -237,20 +237,22 @@ describe("a team's plugin", () => {
     async () => {
       const large = { env: { RESTATE_ROCKSDB_TOTAL_MEMORY_SIZE: '512MB' } }
       await using real = await startCluster({
-        driver: 'processes',
         clusterName: 'shop',
         nodes: [large, {}, large],
       })
       await real.provision({ partitions: 2, logReplication: 2, partitionReplication: 2 })
       await real.waitUntilServing()
       const serveCart = (days: number) =>
-        serveServices([
-          service({
-            name: 'Cart',
-            handlers: { add: async () => 1 },
-            options: { journalRetention: { days } },
-          }),
-        ])
+        serveServices(
+          [
+            service({
+              name: 'Cart',
+              handlers: { add: async () => 1 },
+              options: { journalRetention: { days } },
+            }),
+          ],
+          real,
+        )
       await using wrong = await serveCart(30)
       await using fixed = await serveCart(7)
       const developer = developerAt(real.node('n1'))

@@ -27,12 +27,12 @@ let withoutAdd: ServiceEndpoint
 
 beforeAll(async () => {
   folder = resources.use(await mkdtempDisposable(join(tmpdir(), 'preflight-nodes-'))).path
-  cluster = resources.use(await startCluster({ driver: 'processes', nodes: 1 }))
+  cluster = resources.use(await startCluster({ nodes: 1 }))
   await cluster.provision({ partitions: 1 })
   await cluster.waitUntilServing()
   developer = developerAt(cluster.node('n1'))
   const cart = async (handlers: Record<string, typeof nothing>) =>
-    resources.use(await serveServices([service({ name: 'Cart', handlers })]))
+    resources.use(await serveServices([service({ name: 'Cart', handlers })], cluster))
   await developer.register(await cart({ add: nothing, view: nothing }))
   withoutAdd = await cart({ view: nothing })
   await developer.call('Cart/add')

@@ -16,7 +16,7 @@ it('keeps the outage of streams that nginx buffers, and passes plain requests th
   skip,
 }) => {
   skip(nginx.skip !== undefined, nginx.skip)
-  const { running, developer, keepCalling, judged } = await startOwnServer()
+  const { running, developer, keepCalling, judged } = await startOwnServer({ driver: 'processes' })
   const get = (context: Context) => context.run('load', () => 1)
   for (const name of ['Streams', 'Plain']) {
     const services = [service({ name, handlers: { get } })]

@@ -98,7 +98,7 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
   })
 
   it('moves or kills the calls of an earlier deployment that was stopped', async () => {
-    const endpoint = await serveServices([job('Stopped', broken)])
+    const endpoint = await serveServices([job('Stopped', broken)], bench)
     await bench.developer.register(endpoint)
     const healthy = await asleep('Stopped')
     const pinned = await bench.send('Stopped', 'step-and-fail', 3)
@@ -126,7 +126,7 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
         if (call?.status !== 'paused') await resume(id)
         expect(call?.status).toBe('paused')
       }, eventually)
-    const endpoint = await serveServices([job('Mixed', broken, { retryPolicy })])
+    const endpoint = await serveServices([job('Mixed', broken, { retryPolicy })], bench)
     await bench.developer.register(endpoint)
     const [early = '', late = '', first = '', second = ''] = await asleep('Mixed', 4)
     const [thrown = '', retried = ''] = await bench.send('Mixed', 'step-and-fail', 2)
@@ -174,7 +174,7 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
     async () => {
       await bench.deploy(job('Later', fixed))
       const healthy = await asleep('Later')
-      await using next = await serveServices([jobWithoutRun('Later')])
+      await using next = await serveServices([jobWithoutRun('Later')], bench)
       for (const count of [1, 11]) {
         const scheduled = await bench.send('Later', 'end', count, '1h')
         const { nextSteps } = await bench.ask<Answer>('can-i', 'register', next.uri)
@@ -198,7 +198,7 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
     const orphan = async () => {
       await bench.deploy(job('Orphan', fixed))
       const healthy = await asleep('Orphan')
-      await using next = await serveServices([jobWithoutRun('Orphan')])
+      await using next = await serveServices([jobWithoutRun('Orphan')], bench)
       const ids = await bench.send('Orphan', 'end', 2, '5s')
       await bench.developer.register(next)
       await bench.until(ids, "status = 'paused'")
@@ -230,7 +230,7 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
   ])('frees slots with %s, and leaves calls that sleep or make progress', async (verb, step, result) => {
     const name = `Slots_${verb}`
     const definitions = [job(name, broken)]
-    await using endpoint = await serveServices(definitions)
+    await using endpoint = await serveServices(definitions, bench)
     await bench.developer.register(endpoint)
     const healthy = await asleep(name)
     // A call that is suspended in a slow step would give up its slot.
@@ -245,7 +245,7 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
     await bench.follow(actions, step, healthy)
     const needsRestart = verb !== 'kill' && version !== defaultVersion
     if (needsRestart) await endpoint[Symbol.asyncDispose]()
-    await using _restarted = needsRestart ? await serveServices(definitions, endpoint.port) : null
+    await using _restarted = needsRestart ? await serveServices(definitions, endpoint) : null
     await bench.until(hanging, result)
     await bench.until(waiting, succeeded)
     await bench.until(working, "status = 'invoked'")
@@ -300,7 +300,7 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
       request.stream.on('error', () => undefined)
       if (proxy.isBroken && request.method === 'POST') answer(response)
       else serve(request, response)
-    })
+    }, bench)
     await bench.developer.register(endpoint)
     const calls = await bench.send(message, 'end', 3)
     const { report } = await bench.found(`deployments-answer ${message}`, `${summary} ${message}`)
@@ -316,9 +316,9 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
       bidirectional: false,
       logger: () => undefined,
     })
-    const server = createServer(serve).listen(0, '127.0.0.1')
+    const server = createServer(serve).listen(0, bench.hostAddress)
     await once(server, 'listening')
-    const host = `127.0.0.1:${(server.address() as AddressInfo).port}`
+    const host = `${bench.hostAddress}:${(server.address() as AddressInfo).port}`
     const uri = `http://ann:hunter2@${host}/?key=hunter2`
     const old = await bench.developer.register({ uri }, { use_http_11: true })
     await server[Symbol.asyncDispose]()

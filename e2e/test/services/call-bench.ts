@@ -2,6 +2,7 @@ import { writeFile } from 'node:fs/promises'
 import {
   type Developer,
   developerAt,
+  type Place,
   type ServerVersion,
   serveServices,
   startCluster,
@@ -15,7 +16,7 @@ import { fixture, preflight, problems, type Report } from '../../src/preflight.t
 type Finding = Report['findings'][number]
 
 /** A real server on which advice is followed. */
-export interface CallBench extends AsyncDisposable {
+export interface CallBench extends AsyncDisposable, Place {
   readonly developer: Developer
   /** Serves and registers a service. Returns the ID of the deployment. */
   deploy(definition: Parameters<typeof serveServices>[0][number]): Promise<string>
@@ -43,7 +44,7 @@ export const slots = 8
 export const openCallBench = async (version: ServerVersion): Promise<CallBench> => {
   await using starting = new AsyncDisposableStack()
   const env = { RESTATE_WORKER__INVOKER__CONCURRENT_INVOCATIONS_LIMIT: String(slots) }
-  const cluster = starting.use(await startCluster({ driver: 'processes', nodes: 1, version, env }))
+  const cluster = starting.use(await startCluster({ nodes: 1, version, env }))
   await cluster.provision({ partitions: 1 })
   await cluster.waitUntilServing({ settled: false })
   const node = cluster.node('n1')
@@ -65,9 +66,10 @@ export const openCallBench = async (version: ServerVersion): Promise<CallBench> 
     ) as Result
   let keys = 0
   return {
+    hostAddress: cluster.hostAddress,
     developer,
     ask,
-    deploy: async (definition) => developer.register(running.use(await serveServices([definition]))),
+    deploy: async (definition) => developer.register(running.use(await serveServices([definition], cluster))),
     send: async (service, input, count, delay) => {
       const ids: string[] = []
       while (ids.length < count)

@@ -35,7 +35,7 @@ const stepsOf = ({ findings }: Pick<Report, 'findings'>, text: RegExp) =>
 
 describe.each([defaultVersion, '1.7.12'] as const)('Restate %s', (version) => {
   it('does to the work of a call what the table of endings says', async () => {
-    const { deploy, developer, until, ingressUrl } = await startOwnServer({}, version)
+    const { deploy, developer, until, ingressUrl } = await startOwnServer({ version })
     const awakeables = new Map<string, Set<string>>()
     const run = async (context: ObjectContext): Promise<void> => {
       context.objectSendClient(toChild, context.key).delayed(inAnHour)

@@ -18,7 +18,7 @@ const nothing = async (): Promise<void> => undefined
 
 it('names a clock that was ahead, and frees the keys behind its calls', async ({ skip }) => {
   skip(whyNoServerClock() !== null, `The clock of a server cannot be shifted: ${whyNoServerClock()}`)
-  const { deploy, developer, until, judged, node, ingressUrl } = await startOwnServer()
+  const { deploy, developer, until, judged, node, ingressUrl } = await startOwnServer({ driver: 'processes' })
   const gate = Promise.withResolvers<void>()
   const hold = (context: ObjectContext) => context.run(() => gate.promise)
   await deploy(object({ name: 'Cart', handlers: { add: nothing, hold } }))
@@ -62,7 +62,7 @@ describe.each([defaultVersion, '1.7.12'] as const)('without a journal retention 
   const options = { journalRetention: 0, retryPolicy: retries.often }
 
   it('reports a handler whose calls all fail, but no busy handler with a few retries', async () => {
-    const { deploy, developer, until, judged, repeat } = await startOwnServer({}, version)
+    const { deploy, developer, until, judged, repeat } = await startOwnServer({ version })
     const run = async (_: Context, input?: string): Promise<void> => {
       if (input === 'poison') throw new Error('the bank is closed')
     }
@@ -89,7 +89,7 @@ describe.each([defaultVersion, '1.7.12'] as const)('without a journal retention 
   })
 
   it('does not call the removal of a handler compatible with callers that it cannot see', async () => {
-    const { deploy, developer, ask, running } = await startOwnServer({}, version)
+    const { deploy, developer, ask, running, node } = await startOwnServer({ version })
     const stock = (name: string, names: readonly string[]) =>
       service({
         name,
@@ -103,7 +103,7 @@ describe.each([defaultVersion, '1.7.12'] as const)('without a journal retention 
     await developer.call('Order/run')
     await developer.call('Stock/view')
     const canRegister = async (definition: ReturnType<typeof stock>, ...flags: readonly string[]) =>
-      ask('can-i', 'register', running.use(await serveServices([definition])).uri, ...flags)
+      ask('can-i', 'register', running.use(await serveServices([definition], node)).uri, ...flags)
 
     expect(await canRegister(stock('Stock', ['view']))).toMatchObject({
       exitCode: 3,
@@ -119,9 +119,9 @@ describe.each([defaultVersion, '1.7.12'] as const)('without a journal retention 
 })
 
 it('finds a stale registration however the release is named', async () => {
-  const { developer, ask, running, repeat, ingressUrl } = await startOwnServer()
+  const { developer, ask, running, repeat, ingressUrl, node } = await startOwnServer()
   const cart = service({ name: 'Cart', handlers: { add: nothing } })
-  const old = await serveServices([cart])
+  const old = await serveServices([cart], node)
   const id = await developer.register(old)
   await repeat(25, 'call', 'Cart/add')
   const names = [['Cart'], [id], [old.uri], []]
@@ -129,7 +129,7 @@ it('finds a stale registration however the release is named', async () => {
   expect(await verifyAll()).toMatchObject(names.map(() => ({ exitCode: 0 })))
 
   await old[Symbol.asyncDispose]()
-  running.use(await serveServices([cart, object({ name: 'Wishes', handlers: { add: nothing } })], old.port))
+  running.use(await serveServices([cart, object({ name: 'Wishes', handlers: { add: nothing } })], old))
   expect(await fetch(`${ingressUrl}/Wishes/a/add`, { method: 'POST' })).toMatchObject({ status: 404 })
   const stale = { exitCode: 3, stdout: expect.stringContaining(`can-i register ${old.uri}`) }
   expect(await verifyAll()).toMatchObject(names.map(() => stale))
@@ -161,12 +161,12 @@ it('stops each gate if separate servers answer at one URL', async () => {
       [expect.stringContaining('services/one-registry')],
     ])
   }
-  await using next = await serveServices([cart])
+  await using next = await serveServices([cart], first.node)
   expect(await preflight(['can-i', 'register', next.uri, '--admin-url', url])).toMatchObject({ exitCode: 5 })
 })
 
 it('passes the nodes of one cluster behind one URL, also while services are registered', async () => {
-  await using cluster = await startCluster({ driver: 'processes', nodes: 2 })
+  await using cluster = await startCluster({ nodes: 2 })
   await cluster.provision({ partitions: 1 })
   await cluster.waitUntilServing({ settled: false })
   const url = await balance(cluster.nodes.map(({ adminUrl }) => adminUrl))
@@ -175,7 +175,7 @@ it('passes the nodes of one cluster behind one URL, also while services are regi
   const registering = (async () => {
     for (let index = 0; !done.signal.aborted; index++) {
       const { uri } = endpoints.use(
-        await serveServices([service({ name: `S${index}`, handlers: { nothing } })]),
+        await serveServices([service({ name: `S${index}`, handlers: { nothing } })], cluster),
       )
       const headers = { 'content-type': 'application/json' }
       await fetch(`${cluster.node('n1').adminUrl}/deployments`, {

@@ -17,11 +17,11 @@ for (const version of availableVersions()) if (version !== defaultVersion) descr
 
 it('fails for calls that never start, although no check knows why', async () => {
   const env = { RESTATE_WORKER__DISABLE_SCHEDULER: 'true' }
-  await using cluster = await startCluster({ driver: 'processes', nodes: 1, env })
+  await using cluster = await startCluster({ nodes: 1, env })
   await cluster.provision({ partitions: 2 })
   await cluster.waitUntilServing({ settled: false })
   const developer = developerAt(cluster.node('n1'))
-  await using endpoint = await serveServices(release(false))
+  await using endpoint = await serveServices(release(false), cluster)
   await developer.register(endpoint)
   for (let count = 0; count < 5; count++) await developer.send('Shop/view')
   await delay(2_500)
@@ -38,7 +38,6 @@ it('fails for calls that never start, although no check knows why', async () => 
 it('names the one node that does not reach a service', async () => {
   const roles = ['worker', 'log-server', 'http-ingress'] as const
   await using cluster = await startCluster({
-    driver: 'processes',
     nodes: [{ name: 'n1' }, { name: 'n2', roles }],
   })
   // Nothing listens on this port.
@@ -47,7 +46,7 @@ it('names the one node that does not reach a service', async () => {
   await cluster.provision({ partitions: 8, logReplication: 1, partitionReplication: 1 })
   await cluster.waitUntilServing()
   const developer = developerAt(cluster.node('n1'))
-  await using endpoint = await serveServices(release(false))
+  await using endpoint = await serveServices(release(false), cluster)
   await developer.register(endpoint)
   const stop = new AbortController()
   const calling = (async () => {

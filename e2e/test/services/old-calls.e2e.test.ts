@@ -28,17 +28,19 @@ it(
       name: 'Old',
       handlers: { run: (context: oldSdk.Context) => context.sleep(86_400_000) },
     })
+    await using cluster = await startCluster({ nodes: 1, version: '1.6.2' })
     await using old = await serveEndpoint(
       oldSdk
         .endpoint()
         .setLogger(() => undefined)
         .bind(sleeping)
         .http2Handler(),
+      cluster,
     )
-    await using current = await serveServices([
-      service({ name: 'Old', handlers: { run: async () => 'new' } }),
-    ])
-    await using cluster = await startCluster({ driver: 'processes', nodes: 1, version: '1.6.2' })
+    await using current = await serveServices(
+      [service({ name: 'Old', handlers: { run: async () => 'new' } })],
+      cluster,
+    )
     await cluster.provision({ partitions: 1 })
     await cluster.waitUntilServing({ settled: false })
     const node = cluster.node('n1')

@@ -102,7 +102,7 @@ it('keeps an outage through a registration and a move, and never blames the fix'
 })
 
 it('reports a first deployment behind a proxy that buffers requests until they break', async () => {
-  const { running, developer, repeat, until, judged } = await startOwnServer()
+  const { running, developer, repeat, until, judged, node } = await startOwnServer()
   const services = [service({ name: 'Cart', handlers: { add: async () => undefined } })]
   const sdk = createEndpointHandler({ services, logger: () => undefined })
   let requests = 0
@@ -110,7 +110,7 @@ it('reports a first deployment behind a proxy that buffers requests until they b
     if (!request.url.startsWith('/invoke')) return sdk(request, response)
     // The proxy's timeout has passed once for each call.
     if (++requests <= 4) setTimeout(() => request.stream.close(8), 3_000)
-  })
+  }, node)
   await developer.register(running.use(proxy))
   await repeat(4, 'send', 'Cart/add')
   await until(4, olderThan(6))

@@ -28,11 +28,11 @@ export const describeOutages = (version: ServerVersion): void => {
 
     beforeAll(async () => {
       const env = { RESTATE_INGRESS__CONCURRENT_API_REQUESTS_LIMIT: String(ingressLimit) }
-      cluster = running.use(await startCluster({ driver: 'processes', nodes: 1, version, env }))
+      cluster = running.use(await startCluster({ nodes: 1, version, env }))
       await cluster.provision({ partitions: 2 })
       await cluster.waitUntilServing({ settled: false })
       developer = developerAt(cluster.node('n1'))
-      await developer.register(running.use(await serveServices(unusualServices)))
+      await developer.register(running.use(await serveServices(unusualServices, cluster)))
     })
     afterAll(() => running.disposeAsync())
 
@@ -42,7 +42,7 @@ export const describeOutages = (version: ServerVersion): void => {
       JSON.parse((await alone('check', '-o', 'json', ...args)).stdout) as Report
     const outagesIn = ({ cluster }: Report) => cluster.outages.map(({ problem }) => problem).toSorted()
     const deploy = async (isBroken: boolean) =>
-      developer.register(running.use(await serveServices(release(isBroken))))
+      developer.register(running.use(await serveServices(release(isBroken), cluster)))
     const callAll = async (times: number, how: 'call' | 'send') => {
       for (let round = 0; round < times; round++)
         await Promise.all(releaseTargets.map((target) => developer[how](target)))
@@ -143,7 +143,10 @@ export const describeOutages = (version: ServerVersion): void => {
       // With the default policy, the attempt after the restart can come later than 10 s after the first.
       const options = { retryPolicy: { maxAttempts: 1_000, maxInterval: 1_000 } }
       const ping = (name: string) => [service({ name, handlers: { ping: async () => undefined }, options })]
-      const [back, gone] = await Promise.all([serveServices(ping('Back')), serveServices(ping('Gone'))])
+      const [back, gone] = await Promise.all([
+        serveServices(ping('Back'), cluster),
+        serveServices(ping('Gone'), cluster),
+      ])
       const stop = async (name: string, endpoint: typeof back) => {
         await developer.register(endpoint)
         await developer.call(`${name}/ping`)
@@ -151,9 +154,7 @@ export const describeOutages = (version: ServerVersion): void => {
         for (let count = 0; count < 6; count++) await developer.send(`${name}/ping`)
       }
       await stop('Back', back)
-      const restarted = delay(6_000).then(async () =>
-        running.use(await serveServices(ping('Back'), back.port)),
-      )
+      const restarted = delay(6_000).then(async () => running.use(await serveServices(ping('Back'), back)))
       await delay(2_500)
       const passed = await judged()
       expect(passed.gate.exitCode, outagesIn(passed).join()).toBe(0)

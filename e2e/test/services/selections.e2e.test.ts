@@ -39,7 +39,7 @@ const ids = (calls: readonly string[]): string => `id IN ('${calls.join("', '")}
 
 describe.each([defaultVersion, '1.7.12'] as const)('on Restate %s', (version) => {
   it('selects the calls of each finding before and after their suspension or pause', async () => {
-    const { deploy, developer, until, judged, running, ask } = await startOwnServer({}, version)
+    const { deploy, developer, until, judged, running, ask, node } = await startOwnServer({ version })
     let keys = 0
     const send = async (count: number, target: string, options = {}) =>
       (
@@ -62,9 +62,12 @@ describe.each([defaultVersion, '1.7.12'] as const)('on Restate %s', (version) =>
     await deploy(orders('shared', inactivityTimeout))
     for (let round = 0; round < 4; round++)
       await until((await send(16, 'Order/*/request')).length * 2 * (round + 1), "status = 'completed'")
-    await developer.register(running.use(await serveServices([orders('exclusive', inactivityTimeout)])), {
-      breaking: true,
-    })
+    await developer.register(
+      running.use(await serveServices([orders('exclusive', inactivityTimeout)], node)),
+      {
+        breaking: true,
+      },
+    )
     await deploy(job('Stuck', { isBroken: false }))
     await until(60, `${ids(await send(60, 'Stuck/*/run', { input: 'hang' }))} AND status = 'completed'`)
     await deploy(job('Stuck', broken, { inactivityTimeout }))
@@ -92,7 +95,9 @@ describe.each([defaultVersion, '1.7.12'] as const)('on Restate %s', (version) =>
     await until(3, `${ids(calls.stranded)} AND pinned_deployment_id IS NOT NULL`)
     await deploy(job('Removed', broken))
     await developer.remove(removed)
-    await developer.register(running.use(await serveServices([jobWithoutRun('Later')])), { breaking: true })
+    await developer.register(running.use(await serveServices([jobWithoutRun('Later')], node)), {
+      breaking: true,
+    })
     await until(16, `${ids(calls.hanging)} AND modified_at < now() - INTERVAL '63 seconds'`)
 
     const report = await judged()
@@ -151,7 +156,7 @@ describe.each([defaultVersion, '1.7.12'] as const)('on Restate %s', (version) =>
   })
 
   it('cancels the calls that wait since before the release that has locked out their approvals', async () => {
-    const { deploy, developer, until, judged, running } = await startOwnServer({}, version)
+    const { deploy, developer, until, judged, running, node } = await startOwnServer({ version })
     const sendAll = (round: number, handler: string, input?: string) =>
       Promise.all(
         Array.from({ length: 16 }, (_, key) => developer.send(`Order/${round}-${key}/${handler}`, { input })),
@@ -166,7 +171,7 @@ describe.each([defaultVersion, '1.7.12'] as const)('on Restate %s', (version) =>
       16,
       `${ids(waiting)} AND pinned_deployment_id IS NOT NULL AND modified_at < now() - INTERVAL '1 second'`,
     )
-    await developer.register(running.use(await serveServices([orders('exclusive', 8_000)])), {
+    await developer.register(running.use(await serveServices([orders('exclusive', 8_000)], node)), {
       breaking: true,
     })
     await sendAll(0, 'approve')
@@ -188,7 +193,7 @@ describe.each([defaultVersion, '1.7.12'] as const)('on Restate %s', (version) =>
 
   it('selects the calls that held the slots after their suspension', async () => {
     const env = { RESTATE_WORKER__INVOKER__CONCURRENT_INVOCATIONS_LIMIT: '4' }
-    const { deploy, developer, until, judged } = await startOwnServer(env, version)
+    const { deploy, developer, until, judged } = await startOwnServer({ env, version })
     await deploy(job('Slots', { isBroken: true }, { inactivityTimeout: 25_000 }))
     const send = (key: number, input: string) => developer.send(`Slots/${key}/run`, { input })
     const holders = (await Promise.all([0, 1, 2, 3].map((key) => send(key, 'sleep')))).toSorted()

@@ -37,7 +37,7 @@ describe('services on a real server', () => {
       // Nothing listens on this port.
       RESTATE_INGRESS__KAFKA_CLUSTERS: '[{name="main",brokers=["PLAINTEXT://127.0.0.1:1"]}]',
     }
-    cluster = running.use(await startCluster({ driver: 'processes', nodes: 1, env }))
+    cluster = running.use(await startCluster({ nodes: 1, env }))
     await cluster.provision({ partitions: 1 })
     await cluster.waitUntilServing({ settled: false })
     developer = developerAt(cluster.node('n1'))
@@ -57,7 +57,7 @@ describe('services on a real server', () => {
   const solved = (...faults: readonly Fault[]) =>
     solve(cluster, { args: ['services', ...configured()], faults })
   const deploy = async (definition: Parameters<typeof serveServices>[0][number]) =>
-    developer.register(running.use(await serveServices([definition])))
+    developer.register(running.use(await serveServices([definition], cluster)))
   const send = (count: number, target: (index: number) => string, input?: unknown) =>
     Promise.all(Array.from({ length: count }, (_, index) => developer.send(target(index), { input })))
   const untilCount = (condition: string, count: number) =>
@@ -77,7 +77,9 @@ describe('services on a real server', () => {
 
   it('finds a deployment whose SDK is too old, and refuses upgrades that would reject it', async () => {
     const hello = { name: 'Old', handlers: { hello: async () => 'hello' } } as const
-    const old = running.use(await serveEndpoint(oldSdk.endpoint().bind(oldSdk.service(hello)).http2Handler()))
+    const old = running.use(
+      await serveEndpoint(oldSdk.endpoint().bind(oldSdk.service(hello)).http2Handler(), cluster),
+    )
     await expect(developer.register(old)).rejects.toThrow('META0012')
     // Only a server before 1.6 registers it, so the registry gets what such a server has stored for SDK 1.4.0.
     await deploy(service(hello))
@@ -101,14 +103,14 @@ describe('services on a real server', () => {
     await solved({
       fault: 'A deployment of SDK 1.4.0 was registered before the upgrade to Restate 1.6',
       finds: ['services/protocol-supported deprecated'],
-      choices: { URL: running.use(await serveServices([service(hello)])).uri },
+      choices: { URL: running.use(await serveServices([service(hello)], cluster)).uri },
     })
     expect(await developer.call('Old/hello')).toBe('hello')
   })
 
   it('finds nothing in a busy service with retries, long sleeps and calls that queue behind them', async () => {
     latestCart = await deploy(cart(switches))
-    billingEndpoint = await serveServices([billing(switches)])
+    billingEndpoint = await serveServices([billing(switches)], cluster)
     running.defer(() => billingEndpoint[Symbol.asyncDispose]())
     await developer.register(billingEndpoint, { additional_headers: { 'x-key': 's3cr3t' } })
     await send(3, (index) => `Cart/patient${index}/remind`)
@@ -237,7 +239,7 @@ describe('services on a real server', () => {
     })
     expect(waited.exitCode).toBe(4)
     expect(await readFile(fixture('services.capture.json'), 'utf8')).not.toMatch(
-      /s3cr3t|Billing|bank|127\.0\.0\.1/,
+      new RegExp(`s3cr3t|Billing|bank|${RegExp.escape(cluster.hostAddress)}`),
     )
     const replayed = await preflight([
       'check',
@@ -286,8 +288,7 @@ describe('services on a real server', () => {
       summary: `Restate cannot reach Billing at ${billingEndpoint.uri}/`,
     })
 
-    const restart = async () =>
-      (billingEndpoint = await serveServices([billing(switches)], billingEndpoint.port))
+    const restart = async () => (billingEndpoint = await serveServices([billing(switches)], billingEndpoint))
     await solved({
       fault: 'A service is down while a call waits for it',
       finds: ['services/deployments-answer silent'],

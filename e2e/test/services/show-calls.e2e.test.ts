@@ -30,7 +30,7 @@ const linesOf = (text: string): readonly string[] => text.split('\n').filter(Boo
 it.each(versionsOfRun())(
   'shows what the callers saw, and where calls are, on Restate %s',
   async (version) => {
-    const { developer, deploy, ask, until, ingressUrl } = await startOwnServer({}, version)
+    const { developer, deploy, ask, until, ingressUrl } = await startOwnServer({ version })
     const pay = async (_: Context, number: number): Promise<void> => {
       if (number % 7 === 0) throw new TerminalError(`no credit on secret-${number}`)
       if (number % 5 === 0) await delay(250)

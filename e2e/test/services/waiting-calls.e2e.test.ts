@@ -33,7 +33,9 @@ it('names the key through which a release sends more calls than it serves', asyn
 
 it('says what calls wait for if hanging calls hold all slots, and none has ever ended', async () => {
   const { deploy, repeat, until, judged } = await startOwnServer({
-    RESTATE_WORKER__INVOKER__CONCURRENT_INVOCATIONS_LIMIT: '5',
+    env: {
+      RESTATE_WORKER__INVOKER__CONCURRENT_INVOCATIONS_LIMIT: '5',
+    },
   })
   await deploy(service({ name: 'Mail', handlers: { send: () => new Promise<void>(logger) } }))
   await repeat(25, 'send', 'Mail/send')
@@ -47,10 +49,10 @@ it('says what calls wait for if hanging calls hold all slots, and none has ever 
 })
 
 it('has one finding for an endpoint that answers no call, and a restart heals it', async () => {
-  const { running, developer, repeat, until, judged } = await startOwnServer()
+  const { running, developer, repeat, until, judged, node } = await startOwnServer()
   const services = ['Cart', 'Mail'].map((name) => service({ name, handlers: { run: works } }))
   let serve = createEndpointHandler({ services, logger })
-  const endpoint = await serveEndpoint((request, response) => serve(request, response))
+  const endpoint = await serveEndpoint((request, response) => serve(request, response), node)
   await developer.register(endpoint)
   for (const { name } of services) await repeat(30, 'call', `${name}/run`)
   serve = logger
@@ -61,7 +63,7 @@ it('has one finding for an endpoint that answers no call, and a restart heals it
   expect(problems(report)).toEqual(['services/deployments-answer no-answer cluster'])
   expect(report.cluster.impact.effect).toContain(`at ${endpoint.uri}/ answers no call`)
 
-  running.use(await serveServices(services, endpoint.port))
+  running.use(await serveServices(services, endpoint))
   await until(80, "completion_result = 'success'")
   expect(await judged()).toMatchObject({ verdict: 'ok' })
 })

@@ -37,7 +37,7 @@ it.concurrent.for(serverVersions)(
     await untilAll('retry_count > 3')
     expect(await states()).toEqual(new Set(['retrying']))
 
-    await using _second = await serveServices(agent, first.port)
+    await using _second = await serveServices(agent, first)
     await untilAll("status = 'running' AND last_start_at < now() - INTERVAL '12 seconds'")
     expect(await states()).toEqual(new Set(['running']))
 

@@ -16,6 +16,7 @@ export interface DriverNode extends LocalNode {
 /** The prepared nodes of a driver. They do not run until they are started. */
 export interface Fleet {
   readonly nodes: readonly DriverNode[]
+  readonly hostAddress: string
   /** Stops all nodes, whatever their state, and removes everything that the driver created outside the workspace. */
   dispose(): Promise<void>
 }

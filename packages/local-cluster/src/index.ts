@@ -28,6 +28,7 @@ export {
   serveEndpoint,
   serveServices,
   type Developer,
+  type Place,
   type ServiceEndpoint,
 } from './services.ts'
 export { type Postgres, startPostgres, whyNoPostgres } from './postgres.ts'

@@ -36,6 +36,7 @@ export class RunningCluster implements LocalCluster {
   readonly name: string
   readonly nodes: readonly LocalNode[]
   readonly addresses: readonly string[]
+  readonly hostAddress: string
   readonly #parts: ClusterParts
   #isFresh = true
   #stopped: Promise<void> | undefined
@@ -46,6 +47,7 @@ export class RunningCluster implements LocalCluster {
     this.name = parts.name
     this.nodes = parts.fleet.nodes
     this.addresses = parts.fleet.nodes.map((node) => node.address)
+    this.hostAddress = parts.fleet.hostAddress
   }
 
   node(name: string): LocalNode {

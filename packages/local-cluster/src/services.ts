@@ -14,20 +14,31 @@ import type { LocalNode } from './types.ts'
 export interface ServiceEndpoint extends AsyncDisposable {
   /** Without a trailing slash. Restate adds one. */
   readonly uri: string
+  readonly hostAddress: string
   readonly port: number
 }
 
+/** Where an endpoint listens. Pass the cluster or node that has to reach it, or a stopped endpoint to start it again. */
+export interface Place {
+  readonly hostAddress: string
+  /** Default: a free port. */
+  readonly port?: number
+}
+
+/** Nodes in containers do not reach it. */
+const loopback: Place = { hostAddress: '127.0.0.1' }
+
 type Definitions = Parameters<typeof createEndpointHandler>[0]['services']
 
-/** Runs services of the real SDK in this process, on 127.0.0.1. To start an endpoint again, pass its previous port. */
-export const serveServices = (services: Definitions, port = 0): Promise<ServiceEndpoint> =>
+/** Runs services of the real SDK in this process. */
+export const serveServices = (services: Definitions, place?: Place): Promise<ServiceEndpoint> =>
   // The SDK logs each attempt that fails.
-  serveEndpoint(createEndpointHandler({ services, logger: () => undefined }), port)
+  serveEndpoint(createEndpointHandler({ services, logger: () => undefined }), place)
 
 /** The same for the HTTP/2 handler of any version of the SDK. */
 export const serveEndpoint = async (
   handler: (request: Http2ServerRequest, response: Http2ServerResponse) => void,
-  port = 0,
+  { hostAddress, port }: Place = loopback,
 ): Promise<ServiceEndpoint> => {
   const sessions = new Set<Http2Session>()
   const server = createServer(handler)
@@ -36,11 +47,12 @@ export const serveEndpoint = async (
     session.once('close', () => sessions.delete(session)).on('error', () => undefined)
   })
   // The kernel would repeat the port of a closed endpoint. For a known address, Restate confirms the old deployment and discovers nothing.
-  const [used = port] = port === 0 ? await findFreePorts(1) : []
-  server.listen(used, '127.0.0.1')
+  const [used = 0] = port === undefined ? await findFreePorts(1) : [port]
+  server.listen(used, hostAddress)
   await once(server, 'listening')
   return {
-    uri: `http://127.0.0.1:${used}`,
+    uri: `http://${hostAddress}:${used}`,
+    hostAddress,
     port: used,
     [Symbol.asyncDispose]: async () => {
       for (const session of sessions) session.destroy()

@@ -1,5 +1,6 @@
 import type { ClusterPlan, NodePlan } from './plan.ts'
 import type { FabricTls } from './types.ts'
+import type { RunnableVersion } from './versions.ts'
 
 /** The addresses of the servers of a node: `host:port` to listen on, and the advertised address. */
 export interface NodeSockets {
@@ -45,6 +46,9 @@ export function serverEnvironment(
     ...node.env,
   }
 }
+
+export const listServerFlags = (version: RunnableVersion): readonly string[] =>
+  ['1.3.2', '1.5.3'].includes(version) ? [] : ['--no-logo']
 
 const tlsEnvironment = ({
   mode = 'require',

@@ -128,9 +128,9 @@ export interface StoredValue {
 export interface StartOptions {
   /** Timeout until /health answers. Default: the one of the cluster. */
   readonly timeoutMs?: number
-  /** The new version, for an upgrade or downgrade (processes driver only; the containers driver throws). */
+  /** The new version, for an upgrade or downgrade. */
   readonly version?: RunnableVersion
-  /** RESTATE_* settings for this start only, for example a wrong address (processes driver only; the containers driver throws). */
+  /** RESTATE_* settings for this start only, for example a wrong address. */
   readonly env?: Readonly<Record<string, string>>
   /** Whether to use the `env` of the last start again. Default false. */
   readonly keepsEnv?: boolean
@@ -144,12 +144,14 @@ export interface LocalNode {
   readonly address: string
   readonly adminUrl: string
   readonly ingressUrl: string
+  /** The IP address at which the node reaches this machine. Services of a test listen there. */
+  readonly hostAddress: string
   /** The process ID of the running server (processes driver). */
   readonly pid: number | undefined
-  /** Available after the first start (containers driver). */
+  /** The container of the last start (containers driver). */
   readonly containerId: string | undefined
-  /** The data of the server on this machine (processes driver). Change it only while the node is stopped. */
-  readonly dataDir: string | undefined
+  /** The data of the server on this machine. Change it only while the node is stopped. */
+  readonly dataDir: string
   /** Whether the process exists, even if it is paused. */
   readonly running: boolean
   readonly paused: boolean
@@ -180,6 +182,8 @@ export interface LocalCluster extends AsyncDisposable {
   readonly nodes: readonly LocalNode[]
   /** Fabric addresses of all nodes, in order, reachable from this process. */
   readonly addresses: readonly string[]
+  /** The IP address at which the nodes reach this machine. Services of a test listen there. */
+  readonly hostAddress: string
   /** Throws if the node does not exist. */
   node(name: string): LocalNode
   /** Provisions the cluster through one node, and verifies the result. */

@@ -1,7 +1,8 @@
 import { execa } from 'execa'
 import { readdir } from 'node:fs/promises'
 import { describe, expect, it } from 'vitest'
-import { defaultVersion, startCluster, whyNoContainers } from '../src/index.ts'
+import { serveCounter } from '../src/harness/index.ts'
+import { defaultVersion, developerAt, startCluster, whyNoContainers } from '../src/index.ts'
 import { within } from '../src/until.ts'
 import { answersHealth, temporaryDirectory } from './observe.ts'
 import { runAbandonedParent } from './run-abandoned-parent.ts'
@@ -35,7 +36,6 @@ describe.skipIf(skip !== undefined)('the containers driver', () => {
       expect(await answersHealth(n3.address)).toBe(true)
       expect(await cluster.nodeIds()).toEqual(ids)
 
-      await expect(n2.start({ version: '1.6.2' })).rejects.toThrow('with the processes driver only')
       await n2.pause()
       expect({ running: n2.running, paused: n2.paused, answers: await answersHealth(n2.address) }).toEqual({
         running: true,
@@ -58,6 +58,30 @@ describe.skipIf(skip !== undefined)('the containers driver', () => {
     expect(await existing(containers)).toEqual([])
     expect(await readdir(base.path)).toEqual([])
   })
+
+  it(
+    'calls a service on this machine, and keeps its state across an upgrade',
+    { timeout: 120_000 },
+    async () => {
+      await using cluster = await startCluster({ driver: 'containers', nodes: 1, version: '1.7.12' })
+      const node = cluster.node('n1')
+      const developer = developerAt(node)
+      await cluster.provision({ partitions: 1 })
+      await cluster.waitUntilServing({ settled: false })
+      await using counter = await serveCounter(cluster)
+      await developer.register(counter)
+      expect(await developer.call('Counter/a/add')).toBe(1)
+      expect(await readdir(node.dataDir)).toContain('db')
+
+      await node.stopGracefully()
+      await node.start({ version: defaultVersion, env: { RESTATE_LOG_FORMAT: 'json' } })
+      await cluster.waitUntilServing({ settled: false })
+      expect(await developer.call('Counter/a/add')).toBe(2)
+      const logs = await node.logs()
+      expect(logs).toContain('Starting Restate Server 1.7.12')
+      expect(logs).toContain(`"message":"Starting Restate Server ${defaultVersion}`)
+    },
+  )
 
   it('leaves nothing behind when start-up is aborted', { timeout: 60_000 }, async () => {
     await using base = await temporaryDirectory()

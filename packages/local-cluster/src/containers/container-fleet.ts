@@ -2,6 +2,7 @@ import { getContainerRuntimeClient } from 'testcontainers'
 import type { Fleet } from '../driver.ts'
 import type { ClusterPlan } from '../plan.ts'
 import { defaultMetadataAddresses, serverEnvironment } from '../settings.ts'
+import type { RunnableVersion } from '../versions.ts'
 import { CLUSTER_LABEL, type Workspace } from '../workspace.ts'
 import { ContainerNode } from './container-node.ts'
 import type { Docker } from './docker.ts'
@@ -12,8 +13,6 @@ import { createPrivateNetwork } from './private-network.ts'
 const FABRIC_PORT = 5122
 const INGRESS_PORT = 8080
 const ADMIN_PORT = 9070
-/** In the file system of the container, which is kept when it is killed or restarted. */
-const DATA_DIR = '/restate-data'
 
 /** Runs servers as containers in a separate network, with the default ports of Restate. */
 export async function prepareContainers(
@@ -25,12 +24,9 @@ export async function prepareContainers(
   const engine = await dockerAvailable()
   if (!engine.available) throw new Error(engine.reason)
   const { dockerode: docker } = (await getContainerRuntimeClient()).container
-  const images = new Map<string, string>()
-  for (const { version } of plan.nodes) {
-    signal.throwIfAborted()
-    if (!images.has(version))
-      images.set(version, await serverImage(docker, version, workspace.directory, signal))
-  }
+  const images = new Map<RunnableVersion, Promise<string>>()
+  const findImage = (version: RunnableVersion): Promise<string> =>
+    images.getOrInsertComputed(version, () => serverImage(docker, version, workspace.directory, signal))
   signal.throwIfAborted()
   const network = await createPrivateNetwork(docker, workspace)
   const sockets = plan.nodes.map((_, index) => socketsOf(network.addressOf(index)))
@@ -40,17 +36,16 @@ export async function prepareContainers(
   )
   const nodes = plan.nodes.map((node, index) => {
     const own = sockets[index]
-    const image = images.get(node.version)
-    if (own === undefined || image === undefined) throw new Error(`no image or address for node ${node.name}`)
+    if (own === undefined) throw new Error(`no address for node ${node.name}`)
     return new ContainerNode({
       plan: node,
       clusterName: plan.clusterName,
-      image,
+      findImage,
       docker,
       network,
       ip: network.addressOf(index),
       sockets: own,
-      env: serverEnvironment(plan, node, own, metadataAddresses, DATA_DIR),
+      env: serverEnvironment(plan, node, own, metadataAddresses, workspace.directory),
       workspace,
       startTimeoutMs: plan.startTimeoutMs,
       signal,
@@ -58,6 +53,7 @@ export async function prepareContainers(
   })
   return {
     nodes,
+    hostAddress: network.hostAddress,
     dispose: async () => {
       await Promise.all(nodes.map((node) => node.settled()))
       await removeLabelled(docker, workspace.id)

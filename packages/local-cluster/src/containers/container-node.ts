@@ -1,18 +1,26 @@
+import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { DriverNode } from '../driver.ts'
 import { waitForHealth } from '../health.ts'
 import type { NodePlan } from '../plan.ts'
-import type { NodeSockets } from '../settings.ts'
+import { listServerFlags, type NodeSockets } from '../settings.ts'
 import type { StartOptions } from '../types.ts'
 import type { RunnableVersion } from '../versions.ts'
+import type { Workspace } from '../workspace.ts'
 import { textOfFrames, type Container, type Docker } from './docker.ts'
 import { cutOffPeers, readmitPeers } from './isolation.ts'
-import { type NodeContainers, startContainers } from './node-containers.ts'
+import { startMachine, startServer } from './node-containers.ts'
+import type { PrivateNetwork } from './private-network.ts'
 
-export interface ContainerNodeParts extends NodeContainers {
+export interface ContainerNodeParts {
   readonly plan: NodePlan
   readonly clusterName: string
   readonly docker: Docker
+  readonly findImage: (version: RunnableVersion) => Promise<string>
+  readonly network: PrivateNetwork
+  readonly ip: string
+  readonly env: Readonly<Record<string, string>>
+  readonly workspace: Workspace
   readonly sockets: NodeSockets & { readonly ingressUrl: string; readonly adminUrl: string }
   readonly startTimeoutMs: number
   readonly signal: AbortSignal
@@ -23,15 +31,19 @@ const EXIT_TIMEOUT_MS = 60_000
 
 export class ContainerNode implements DriverNode {
   readonly name: string
-  readonly version: RunnableVersion
   readonly address: string
   readonly adminUrl: string
   readonly ingressUrl: string
+  readonly hostAddress: string
   readonly pid = undefined
-  readonly dataDir = undefined
+  readonly dataDir: string
   readonly deferred: boolean
   readonly #parts: ContainerNodeParts
-  #container: Container | undefined
+  /** A container for each start of the server. */
+  readonly #servers: Container[] = []
+  #machine: string | undefined
+  #version: RunnableVersion
+  #env: StartOptions['env']
   #starting: Promise<void> = Promise.resolve()
   /** Resolves when the container exits; undefined if it is not running. */
   #exit: Promise<void> | undefined
@@ -41,15 +53,21 @@ export class ContainerNode implements DriverNode {
   constructor(parts: ContainerNodeParts) {
     this.#parts = parts
     this.name = parts.plan.name
-    this.version = parts.plan.version
+    this.#version = parts.plan.version
     this.deferred = parts.plan.deferred ?? false
     this.address = parts.sockets.address
     this.adminUrl = parts.sockets.adminUrl
     this.ingressUrl = parts.sockets.ingressUrl
+    this.hostAddress = parts.network.hostAddress
+    this.dataDir = join(parts.workspace.directory, this.name)
+  }
+
+  get version(): RunnableVersion {
+    return this.#version
   }
 
   get containerId(): string | undefined {
-    return this.#container?.id
+    return this.#servers.at(-1)?.id
   }
 
   get running(): boolean {
@@ -62,10 +80,9 @@ export class ContainerNode implements DriverNode {
 
   async start(options: StartOptions = {}): Promise<void> {
     this.#parts.signal.throwIfAborted()
-    if ((options.version ?? this.version) !== this.version || options.env !== undefined) {
-      throw new Error('the version and the settings of a node can be changed with the processes driver only')
-    }
     if (this.running) throw new Error(`node ${this.name} runs already`)
+    this.#version = options.version ?? this.#version
+    if (options.keepsEnv !== true) this.#env = options.env
     this.#starting = this.#launch()
     await this.#starting
     await waitForHealth({
@@ -103,7 +120,7 @@ export class ContainerNode implements DriverNode {
   }
 
   async isolate(): Promise<void> {
-    await cutOffPeers(await this.#pid(), this.#parts.network.hostAddress)
+    await cutOffPeers(await this.#pid(), this.hostAddress)
   }
 
   async rejoin(): Promise<void> {
@@ -111,8 +128,8 @@ export class ContainerNode implements DriverNode {
   }
 
   async logs(): Promise<string> {
-    if (this.#container === undefined) return ''
-    return textOfFrames(await this.#container.logs({ stdout: true, stderr: true, follow: false }))
+    const logs = this.#servers.map((server) => server.logs({ stdout: true, stderr: true, follow: false }))
+    return textOfFrames(Buffer.concat(await Promise.all(logs)))
   }
 
   /** Waits until a pending start has created its container or failed. Only then can everything be removed. */
@@ -121,13 +138,21 @@ export class ContainerNode implements DriverNode {
   }
 
   async #launch(): Promise<void> {
-    if (this.#container === undefined) {
-      this.#container = this.#parts.docker.getContainer(await startContainers(this.#parts))
-    } else {
-      await this.#container.start()
-    }
+    const { docker, findImage, network, ip, workspace } = this.#parts
+    const image = await findImage(this.#version)
+    this.#machine ??= await startMachine({ name: `${this.name}.machine`, image, workspace, network, ip })
+    const id = await startServer({
+      name: `${this.name}.${this.#servers.length + 1}`,
+      image,
+      workspace,
+      machine: this.#machine,
+      env: { ...this.#parts.env, ...this.#env },
+      flags: listServerFlags(this.#version),
+    })
+    const server = docker.getContainer(id)
+    this.#servers.push(server)
     this.#paused = false
-    this.#watch(this.#container)
+    this.#watch(server)
   }
 
   #watch(container: Container): void {
@@ -140,8 +165,9 @@ export class ContainerNode implements DriverNode {
   }
 
   #running(): Container {
-    if (!this.running || this.#container === undefined) throw new Error(`node ${this.name} is not running`)
-    return this.#container
+    const server = this.#servers.at(-1)
+    if (!this.running || server === undefined) throw new Error(`node ${this.name} is not running`)
+    return server
   }
 
   async #pid(): Promise<number> {

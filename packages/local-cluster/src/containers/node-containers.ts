@@ -2,46 +2,59 @@
  * Like a pod, a node has two containers: its server, and an idle one that keeps its address. So the ports of a stopped server refuse
  * connections, as they do with the processes driver.
  */
+import { userInfo } from 'node:os'
 import { GenericContainer, PullPolicy, type WaitStrategy } from 'testcontainers'
 import { CLUSTER_LABEL, type Workspace } from '../workspace.ts'
 import { mountsForNode } from './mount-node.ts'
 import type { PrivateNetwork } from './private-network.ts'
 
-/** What the containers of a node are made from. */
-export interface NodeContainers {
-  readonly plan: { readonly name: string }
+/** What both containers of a node are made from. */
+interface ContainerOptions {
+  /** Unique in the cluster. */
+  readonly name: string
   readonly image: string
-  readonly network: PrivateNetwork
-  readonly ip: string
-  readonly env: Readonly<Record<string, string>>
   readonly workspace: Workspace
 }
 
-/** Starts both containers, and returns the ID of the one with the server. */
-export const startContainers = async ({
-  plan,
-  image,
-  network,
-  ip,
-  env,
-  workspace,
-}: NodeContainers): Promise<string> => {
-  const machine = await new OwnContainer(image, workspace, `${plan.name}.machine`)
+interface MachineOptions extends ContainerOptions {
+  readonly network: PrivateNetwork
+  readonly ip: string
+}
+
+interface ServerOptions extends ContainerOptions {
+  /** The ID of the container whose address the server uses. */
+  readonly machine: string
+  readonly env: Readonly<Record<string, string>>
+  readonly flags: readonly string[]
+}
+
+/** Starts the idle container, and returns its ID. */
+export const startMachine = async ({ network, ip, ...options }: MachineOptions): Promise<string> => {
+  const container = await new OwnContainer(options)
     .withAddress(network, ip)
     .withBindMounts(mountsForNode())
     .withEntrypoint([process.execPath, '--eval', 'setInterval(() => {}, 2 ** 30)'])
     .start()
-  const server = await new OwnContainer(image, workspace, plan.name)
-    .withNetworkMode(`container:${machine.getId()}`)
+  return container.getId()
+}
+
+/** Starts a server, and returns the ID of its container. Its data is in the workspace, and belongs to the user who runs the test. */
+export const startServer = async ({ machine, env, flags, ...options }: ServerOptions): Promise<string> => {
+  const { directory } = options.workspace
+  const { uid, gid } = userInfo()
+  const container = await new OwnContainer(options)
+    .withNetworkMode(`container:${machine}`)
+    .withBindMounts([{ source: directory, target: directory, mode: 'rw' }])
+    .withUser(`${uid}:${gid}`)
     .withEnvironment({ ...env })
-    .withCommand(['--no-logo'])
+    .withCommand([...flags])
     .start()
-  return server.getId()
+  return container.getId()
 }
 
 /** The clean-up of testcontainers is disabled, because it needs an image from a registry. */
 class OwnContainer extends GenericContainer {
-  constructor(image: string, workspace: Workspace, name: string) {
+  constructor({ name, image, workspace }: ContainerOptions) {
     super(image)
     this.withName(`${workspace.id}-${name}`)
       .withPullPolicy(PullPolicy.neverPull())

@@ -1,4 +1,4 @@
-import { developerAt, serveServices } from '../services.ts'
+import { developerAt, type Place, serveServices } from '../services.ts'
 import { object, type ObjectContext } from '@restatedev/restate-sdk'
 
 /** A running service that can be registered in clusters. */
@@ -7,10 +7,10 @@ export interface CounterService extends AsyncDisposable {
 }
 
 /**
- * Runs the virtual object `Counter` on 127.0.0.1, by default on a free port. A call of `add` is written to the log twice, so it returns only
+ * Runs the virtual object `Counter`. A call of `add` is written to the log twice, so it returns only
  * if the partition of its key has a leader that executes it. `addLater` takes three seconds, so that the service can be stopped during a call.
  */
-export const serveCounter = (port = 0): Promise<CounterService> => {
+export const serveCounter = (place?: Place): Promise<CounterService> => {
   const add = async (context: ObjectContext): Promise<number> => {
     const count = ((await context.get<number>('count')) ?? 0) + 1
     context.set('count', count)
@@ -20,7 +20,7 @@ export const serveCounter = (port = 0): Promise<CounterService> => {
     await context.sleep(3_000)
     return add(context)
   }
-  return serveServices([object({ name: 'Counter', handlers: { add, addLater } })], port)
+  return serveServices([object({ name: 'Counter', handlers: { add, addLater } })], place)
 }
 
 /** Registers the service through a node. Returns the ID of the deployment once the ingress of that node knows it. */

@@ -13,9 +13,9 @@ export interface Counter extends AsyncDisposable {
   callUntil(stop: AbortSignal, input?: string, pauseMs?: number): Promise<number>
 }
 
-/** Serves a counter on 127.0.0.1 and registers it in the cluster. */
+/** Serves a counter and registers it in the cluster. */
 export const counterIn = async (cluster: LocalCluster): Promise<Counter> => {
-  const service = await serveCounter()
+  const service = await serveCounter(cluster)
   await developerAt(cluster.nodes[0] ?? cluster.node('n1')).register(service)
 
   const call = (node: LocalNode, key: string, timeoutMs: number, input?: string) =>

@@ -1,5 +1,6 @@
 import { type Context, createEndpointHandler, service, TerminalError } from '@restatedev/restate-sdk'
-import { type Developer, serveEndpoint, type ServiceEndpoint } from '../services.ts'
+import { type Developer, developerAt, serveEndpoint, type ServiceEndpoint } from '../services.ts'
+import type { LocalNode } from '../types.ts'
 
 /** The example application of the demo, the tests and the proofs: the service `Cart`, its releases and a caller. */
 export interface Shop extends AsyncDisposable {
@@ -40,7 +41,8 @@ type Services = Parameters<typeof createEndpointHandler>[0]['services']
 export const workingDatabase = async (): Promise<void> => undefined
 
 /** Each release has `Cart` and the other services. None is registered yet. */
-export const openShop = (developer: Developer, others: Services = []): Shop => {
+export const openShop = (node: LocalNode, others: Services = []): Shop => {
+  const developer = developerAt(node)
   const surroundings: Surroundings = { database: workingDatabase, proxy: undefined }
   const running = new AsyncDisposableStack()
   let latest: { readonly listener: Listener; endpoint: ServiceEndpoint } | undefined
@@ -53,15 +55,15 @@ export const openShop = (developer: Developer, others: Services = []): Shop => {
   }
   return {
     surroundings,
-    serve: async (bug) => running.use(await serveEndpoint(createListener(bug))),
+    serve: async (bug) => running.use(await serveEndpoint(createListener(bug), node)),
     release: async (bug) => {
       const listener = createListener(bug)
-      latest = { listener, endpoint: running.use(await serveEndpoint(listener)) }
+      latest = { listener, endpoint: running.use(await serveEndpoint(listener, node)) }
       await developer.register(latest.endpoint)
     },
     stop: async () => latest?.endpoint[Symbol.asyncDispose](),
     start: async () => {
-      if (latest) latest.endpoint = running.use(await serveEndpoint(latest.listener, latest.endpoint.port))
+      if (latest) latest.endpoint = running.use(await serveEndpoint(latest.listener, latest.endpoint))
     },
     keepCalling: (intervalMs) => running.use(startCaller(developer, intervalMs)),
     [Symbol.asyncDispose]: () => running.disposeAsync(),

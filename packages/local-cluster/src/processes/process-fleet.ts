@@ -43,6 +43,7 @@ export async function prepareProcesses(
   })
   return {
     nodes,
+    hostAddress: '127.0.0.1',
     dispose: async () => {
       await Promise.all(nodes.map((node) => node.kill()))
     },

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import type { DriverNode } from '../driver.ts'
 import { waitForHealth } from '../health.ts'
 import type { NodePlan } from '../plan.ts'
-import type { NodeSockets } from '../settings.ts'
+import { listServerFlags, type NodeSockets } from '../settings.ts'
 import { serverBinary } from '../binaries.ts'
 import type { FabricTls, StartOptions } from '../types.ts'
 import type { RunnableVersion } from '../versions.ts'
@@ -33,6 +33,7 @@ export class ProcessNode implements DriverNode {
   readonly address: string
   readonly adminUrl: string
   readonly ingressUrl: string
+  readonly hostAddress = '127.0.0.1'
   readonly containerId = undefined
   readonly dataDir: string
   readonly deferred: boolean
@@ -132,7 +133,7 @@ export class ProcessNode implements DriverNode {
     const pidFile = workspace.pidFile(this.name)
     const log = openSync(this.#logFile(), 'a')
     try {
-      const flags = ['1.3.2', '1.5.3'].includes(this.version) ? [] : ['--no-logo']
+      const flags = listServerFlags(this.version)
       const arguments_ = ['-c', SERVER_WRAPPER, 'sh', workspace.directory, pidFile, binary, ...flags]
       const child = spawn('sh', arguments_, {
         env,
