@@ -1,6 +1,6 @@
 /**
  * The test files of each package that `npm run test:long` runs instead of `npm test`, because they start real servers, wait, or try many cases.
- * `npx vitest` in a package runs both kinds. The end-to-end tests are divided in e2e/vitest.config.ts.
+ * `npx vitest` in a package runs both kinds. Each end-to-end file names its stage in a tag.
  */
 export const longTests = {
   'packages/cli': [

@@ -12,7 +12,7 @@ const proofs = {
   advice: {
     about: 'runs the slow end-to-end tests, which follow advice and install from Git',
     needs: ['build'],
-    command: 'vitest run --root e2e --project proofs --project alone',
+    command: 'vitest run --root e2e --project advice --project alone',
   },
   audits: {
     about: 'audits a cluster while it changes, crashes and is upgraded',

@@ -1,4 +1,4 @@
-import { cpSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, symlinkSync, writeFileSync } from 'node:fs'
 import { mkdtempDisposable } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -38,21 +38,17 @@ it.for([
 })
 
 it.for([
-  ['a listed file is missing', rmSync, 'life', 'missing files: test/nodes/life.e2e.test.ts\n'],
-  [
-    'no list names a file',
-    (path: string) => writeFileSync(path, ''),
-    'new',
-    'to a list in e2e/vitest.config.ts: test/nodes/new.e2e.test.ts\n',
-  ],
-] as const)('fails the end-to-end stages if %s', async ([, change, name, message]) => {
+  ['no stage', '// @module-tag slow\n'],
+  ['an unknown stage', '// @module-tag quickly\n'],
+  ['two stages', '// @module-tag quick\n// @module-tag depth\n'],
+] as const)('fails the end-to-end stages if a file has %s', async ([, text]) => {
   await using clone = await mkdtempDisposable(join(tmpdir(), 'preflight-stages-'))
   for (const path of ['e2e/test', 'e2e/vitest.config.ts'])
     cpSync(join(root, path), join(clone.path, path), { recursive: true })
   for (const path of ['node_modules', 'vitest.base.ts']) symlinkSync(join(root, path), join(clone.path, path))
-  change(join(clone.path, `e2e/test/nodes/${name}.e2e.test.ts`))
+  writeFileSync(join(clone.path, 'e2e/test/nodes/new.e2e.test.ts'), text)
   expect(await node(join(clone.path, 'e2e/vitest.config.ts'))).toMatchObject({
     exitCode: 1,
-    stderr: expect.stringContaining(message),
+    stderr: expect.stringContaining('": test/nodes/new.e2e.test.ts\n'),
   })
 })

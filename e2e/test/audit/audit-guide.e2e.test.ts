@@ -1,3 +1,4 @@
+// @module-tag commands
 import { cp, mkdtemp, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { startReceiver } from '@restate-preflight/local-cluster/harness'

@@ -1,3 +1,4 @@
+// @module-tag advice
 import { rm, writeFile } from 'node:fs/promises'
 import { developerAt, findFreePorts, serveServices, startCluster } from '@restate-preflight/local-cluster'
 import { counterIn, startReceiver, wrongClock } from '@restate-preflight/local-cluster/harness'

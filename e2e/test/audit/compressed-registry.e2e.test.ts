@@ -1,3 +1,4 @@
+// @module-tag depth
 /** Restate 1.8 can store `schema_registry` as bilrost with Zstandard (codec 8). The tests follow one cluster, in their order. */
 import { mkdtempDisposable, readFile, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

@@ -1,3 +1,5 @@
+// @module-tag clusters
+// @module-tag slow
 import { setTimeout as delay } from 'node:timers/promises'
 import { lacksServer, startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import { until } from '@restate-preflight/local-cluster/harness'

@@ -1,3 +1,4 @@
+// @module-tag depth
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import {

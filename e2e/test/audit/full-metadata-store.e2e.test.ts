@@ -1,3 +1,4 @@
+// @module-tag advice
 import { setTimeout as delay } from 'node:timers/promises'
 import { type LocalCluster, startCluster } from '@restate-preflight/local-cluster'
 import { registerService, serveCounter } from '@restate-preflight/local-cluster/harness'

@@ -1,3 +1,4 @@
+// @module-tag depth
 /** Follows four guides on one real cluster, whose damage grows from test to test. With PREFLIGHT_RECORD=1, it saves their screens. */
 import { once } from 'node:events'
 import { copyFile, writeFile } from 'node:fs/promises'

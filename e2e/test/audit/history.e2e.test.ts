@@ -1,3 +1,4 @@
+// @module-tag depth
 import { readdir, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import {

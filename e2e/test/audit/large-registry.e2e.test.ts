@@ -1,3 +1,4 @@
+// @module-tag depth
 import { randomBytes } from 'node:crypto'
 import { connect, createServer } from 'node:net'
 import { pipeline } from 'node:stream/promises'

@@ -1,3 +1,4 @@
+// @module-tag clusters
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFile, rm } from 'node:fs/promises'

@@ -1,3 +1,4 @@
+// @module-tag advice
 /** Ordinary faults that are easy to pass, on real servers and with the defaults. The callers or the injected fault are the truth. */
 import { randomUUID } from 'node:crypto'
 import { rm, writeFile } from 'node:fs/promises'

@@ -1,3 +1,4 @@
+// @module-tag depth
 /** Damage to the content of `schema_registry` that its version does not show. The tests follow one cluster, in their order. */
 import { developerAt, type LocalCluster, serveServices, startCluster } from '@restate-preflight/local-cluster'
 import { service } from '@restatedev/restate-sdk'

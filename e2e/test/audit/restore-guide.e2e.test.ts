@@ -1,3 +1,4 @@
+// @module-tag depth
 /** Follows "After a restore" in the guide to recovery. With PREFLIGHT_RECORD=1, it saves the screen. */
 import { rm } from 'node:fs/promises'
 import { developerAt, serveServices, startCluster } from '@restate-preflight/local-cluster'

@@ -1,3 +1,5 @@
+// @module-tag clusters
+// @module-tag slow
 import { readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { startCluster } from '@restate-preflight/local-cluster'

@@ -1,3 +1,4 @@
+// @module-tag depth
 import { lacksServer, startCluster } from '@restate-preflight/local-cluster'
 import { describe, expect, it, vi } from 'vitest'
 import { eventually } from '../../src/eventually.ts'

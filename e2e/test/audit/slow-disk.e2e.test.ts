@@ -1,3 +1,4 @@
+// @module-tag clusters
 import { startCluster } from '@restate-preflight/local-cluster'
 import { counterIn } from '@restate-preflight/local-cluster/harness'
 import { expect, it, onTestFinished } from 'vitest'

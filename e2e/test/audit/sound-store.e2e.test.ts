@@ -1,3 +1,4 @@
+// @module-tag alone
 import { once } from 'node:events'
 import { connect, createServer, type Socket } from 'node:net'
 import { availableParallelism } from 'node:os'

@@ -1,3 +1,4 @@
+// @module-tag advice
 import { writeFile } from 'node:fs/promises'
 import { type LocalCluster, serveServices, startCluster } from '@restate-preflight/local-cluster'
 import { service } from '@restatedev/restate-sdk'

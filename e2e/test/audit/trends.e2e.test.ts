@@ -1,3 +1,4 @@
+// @module-tag commands
 import { DatabaseSync } from 'node:sqlite'
 import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simulation'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag depth
 /** A week in fast motion. The test makes each event itself, and every way to ask for changes must name exactly those. */
 import { mkdtemp } from 'node:fs/promises'
 import { developerAt, type LocalCluster, serveServices, startCluster } from '@restate-preflight/local-cluster'

@@ -1,3 +1,4 @@
+// @module-tag commands
 import { spawn } from 'node:child_process'
 import { copyFile, readFile, writeFile } from 'node:fs/promises'
 import {

@@ -1,3 +1,4 @@
+// @module-tag one-node
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { startCluster } from '@restate-preflight/local-cluster'

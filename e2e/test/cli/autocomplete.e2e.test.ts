@@ -1,3 +1,4 @@
+// @module-tag commands
 import { writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { execa } from 'execa'

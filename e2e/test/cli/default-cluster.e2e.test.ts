@@ -1,3 +1,4 @@
+// @module-tag one-node
 import { skippedFor, whyNoCuts } from '@restate-preflight/local-cluster/harness'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { withHost } from '../../src/hosts-file.ts'

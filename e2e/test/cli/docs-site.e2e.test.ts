@@ -1,3 +1,4 @@
+// @module-tag site
 import axe from 'axe-core'
 import { chromium, type Browser } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'

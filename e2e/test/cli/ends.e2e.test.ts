@@ -1,3 +1,4 @@
+// @module-tag commands
 import { writeFile } from 'node:fs/promises'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'

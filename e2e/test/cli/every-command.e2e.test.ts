@@ -1,3 +1,4 @@
+// @module-tag quick
 /** One pass through all commands on real servers. The long tests examine each of them in depth. */
 import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'

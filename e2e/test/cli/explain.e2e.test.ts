@@ -1,3 +1,4 @@
+// @module-tag commands
 import { readFile, writeFile } from 'node:fs/promises'
 import { describe, expect, it } from 'vitest'
 import { fixture, preflight } from '../../src/preflight.ts'

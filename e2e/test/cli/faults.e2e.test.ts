@@ -1,3 +1,4 @@
+// @module-tag one-node
 import { readFile, writeFile } from 'node:fs/promises'
 import { findFreePorts, startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'

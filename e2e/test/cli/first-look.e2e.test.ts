@@ -1,3 +1,4 @@
+// @module-tag depth
 import { readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { findFreePorts, restateBinary, startCluster } from '@restate-preflight/local-cluster'

@@ -1,3 +1,4 @@
+// @module-tag clusters
 import { writeFile } from 'node:fs/promises'
 import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import { skippedFor, whyNoOwnNetwork } from '@restate-preflight/local-cluster/harness'

@@ -1,3 +1,4 @@
+// @module-tag commands
 import { globSync } from 'node:fs'
 import { chmod, copyFile, mkdir, mkdtempDisposable, readFile, stat, writeFile } from 'node:fs/promises'
 import { delimiter, join } from 'node:path'

@@ -1,3 +1,4 @@
+// @module-tag commands
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createServer as createHttpServer } from 'node:http'

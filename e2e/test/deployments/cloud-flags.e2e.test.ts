@@ -1,3 +1,4 @@
+// @module-tag advice
 import { skippedFor, whyNoOwnNetwork } from '@restate-preflight/local-cluster/harness'
 import { expect, it } from 'vitest'
 import { withHost } from '../../src/hosts-file.ts'

@@ -1,3 +1,4 @@
+// @module-tag one-node
 import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
 import { createServer, type RequestListener } from 'node:http'

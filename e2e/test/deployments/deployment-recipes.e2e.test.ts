@@ -1,3 +1,4 @@
+// @module-tag depth
 /**
  * Runs the recipes of the deployment guide as they are printed, except for the port of the copy. Restate and the service run in containers.
  * `docker compose` and `kubectl` are shell functions, for which this test does the rollout.

@@ -1,3 +1,5 @@
+// @module-tag depth
+// @module-tag slow
 import { mkdtempDisposable, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

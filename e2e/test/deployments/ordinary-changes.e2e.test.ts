@@ -1,3 +1,5 @@
+// @module-tag depth
+// @module-tag slow
 import {
   type Developer,
   developerAt,

@@ -1,3 +1,5 @@
+// @module-tag depth
+// @module-tag slow
 import { setTimeout as delay } from 'node:timers/promises'
 import { serveServices } from '@restate-preflight/local-cluster'
 import { type Context, object, service, TerminalError } from '@restatedev/restate-sdk'

@@ -1,3 +1,4 @@
+// @module-tag one-node
 import { generateKeyPairSync } from 'node:crypto'
 import { copyFile, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// @module-tag one-node
 import { readFile } from 'node:fs/promises'
 import {
   type Developer,

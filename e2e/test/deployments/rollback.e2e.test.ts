@@ -1,3 +1,5 @@
+// @module-tag one-node
+// @module-tag slow
 /** Runs the script of `verify -o sh` as a pipeline would: without a terminal, `CI`, or the URL of the cluster in its environment. */
 import { existsSync } from 'node:fs'
 import { mkdir, readFile, realpath, writeFile } from 'node:fs/promises'

@@ -1,3 +1,4 @@
+// @module-tag one-node
 import { existsSync } from 'node:fs'
 import {
   type Developer,

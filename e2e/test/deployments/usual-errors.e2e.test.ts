@@ -1,3 +1,5 @@
+// @module-tag one-node
+// @module-tag slow
 import { writeFile } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Context, service, TerminalError } from '@restatedev/restate-sdk'

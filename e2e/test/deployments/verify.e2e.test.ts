@@ -1,3 +1,5 @@
+// @module-tag one-node
+// @module-tag slow
 import { readFile } from 'node:fs/promises'
 import {
   defaultVersion,

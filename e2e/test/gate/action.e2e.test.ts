@@ -1,3 +1,4 @@
+// @module-tag commands
 import { copyFile, mkdtemp, readFile, writeFile } from 'node:fs/promises'
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'

@@ -1,3 +1,4 @@
+// @module-tag one-node
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { findFreePorts, startCluster } from '@restate-preflight/local-cluster'

@@ -1,3 +1,4 @@
+// @module-tag commands
 /**
  * No command says yes without evidence, by whichever way it came in. The truth is the fault that the test has injected.
  * Each change tries one outage through the Admin API, and `.ci/weekly short` crosses all outages with all ways in.

@@ -1,3 +1,4 @@
+// @module-tag commands
 import { existsSync, readFileSync } from 'node:fs'
 import { createServer, type AddressInfo, type Server } from 'node:net'
 import { execa } from 'execa'

@@ -1,3 +1,5 @@
+// @module-tag clusters
+// @module-tag slow
 /** Every rule has to pass the table of healthy set-ups. The truth is a caller whose calls all succeed. */
 import { callAll, serveCounter } from '@restate-preflight/local-cluster/harness'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag commands
 import { pathToFileURL } from 'node:url'
 import axe from 'axe-core'
 import { chromium, type Browser } from 'playwright-core'

@@ -1,3 +1,5 @@
+// @module-tag clusters
+// @module-tag slow
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// @module-tag quick
 /** Runs the commands and the rule of the README as they are printed. If Docker works, testcontainers starts the cluster. */
 import { copyFile, mkdir, mkdtempDisposable, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

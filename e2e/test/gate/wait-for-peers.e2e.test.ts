@@ -1,3 +1,4 @@
+// @module-tag advice
 import { startCluster } from '@restate-preflight/local-cluster'
 import { expect, it } from 'vitest'
 import { eventually } from '../../src/eventually.ts'

@@ -1,3 +1,4 @@
+// @module-tag advice
 import { mkdtempDisposable, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createAuthority, findFreePorts, startCluster } from '@restate-preflight/local-cluster'

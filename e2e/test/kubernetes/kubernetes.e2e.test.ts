@@ -1,3 +1,4 @@
+// @module-tag depth
 import { cp, mkdtemp, readFile, symlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import { simulate } from '@restate-preflight/testkit/simulation'

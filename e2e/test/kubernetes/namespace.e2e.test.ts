@@ -1,3 +1,4 @@
+// @module-tag clusters
 import { once } from 'node:events'
 import { mkdtemp, readFile, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'

@@ -1,3 +1,5 @@
+// @module-tag clusters
+// @module-tag slow
 import { existsSync } from 'node:fs'
 import { mkdtemp, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'

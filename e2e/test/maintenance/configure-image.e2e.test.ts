@@ -1,3 +1,4 @@
+// @module-tag depth
 /** The truth is whether the server of the image starts on the data of the node. */
 import { rm, writeFile } from 'node:fs/promises'
 import { lacksServer, type LocalCluster, serverBinary, startCluster } from '@restate-preflight/local-cluster'

@@ -1,3 +1,4 @@
+// @module-tag advice
 import { randomUUID } from 'node:crypto'
 import { writeFile } from 'node:fs/promises'
 import { serverBinary, availableVersions, startCluster } from '@restate-preflight/local-cluster'

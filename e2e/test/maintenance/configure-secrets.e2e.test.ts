@@ -1,3 +1,4 @@
+// @module-tag one-node
 import { mkdtemp, readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { defaultVersion, serverBinary } from '@restate-preflight/local-cluster'

@@ -1,3 +1,4 @@
+// @module-tag commands
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { defaultVersion, serverBinary } from '@restate-preflight/local-cluster'
 import { describe, expect, it } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag clusters
 import { expect, it } from 'vitest'
 import {
   askToRemove,

@@ -1,3 +1,4 @@
+// @module-tag advice
 import { readFile } from 'node:fs/promises'
 import { availableVersions, startCluster } from '@restate-preflight/local-cluster'
 import { expect, it, vi } from 'vitest'

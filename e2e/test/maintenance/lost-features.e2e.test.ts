@@ -1,3 +1,4 @@
+// @module-tag clusters
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { lacksServer, serveRestarts, startCluster } from '@restate-preflight/local-cluster'

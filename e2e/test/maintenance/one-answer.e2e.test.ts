@@ -1,10 +1,11 @@
+// @module-tag depth
 /** No flag, selection or name of a cluster lets one command allow a restart that another forbids. */
 import { existsSync } from 'node:fs'
-import { writeFile } from 'node:fs/promises'
+import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { startCluster } from '@restate-preflight/local-cluster'
 import { expect, it } from 'vitest'
-import { apartFromPace, preflight, type Report } from '../../src/preflight.ts'
+import { apartFromPace, findingOf, preflight, type Report } from '../../src/preflight.ts'
 import { startWithCounters } from './removal.ts'
 import { assignLogs, createUser, unwrap } from './restarts.ts'
 
@@ -32,12 +33,15 @@ it('runs no command under a transitional ban that was seen only once, below --fa
     })])`,
   )
 
-  const weak = 'gate maintenance --confirm off'
+  // A gate waits for a new cluster to settle, which would confirm the finding.
+  const weak = 'gate maintenance --confirm off --settle 0'
   const gate = await run(weak, '-o', 'json=report.json', '--', 'touch', 'restarted')
   const saved = await preflight('gate maintenance --report report.json'.split(' '), {
     cwd: folder,
   })
   const answer = await run('can-i restart n1 --downtime 2m -o json')
+  const report = JSON.parse(await readFile(join(folder, 'report.json'), 'utf8')) as Report
+  expect(findingOf(report, 'acme/disks-mounted').confirmation).toBe('unconfirmed')
   expect([gate.exitCode, saved.exitCode, existsSync(join(folder, 'restarted'))]).toEqual([1, 1, false])
   expect(JSON.parse(answer.stdout)).toMatchObject({ consequences: ['check:acme/disks-mounted'] })
 })

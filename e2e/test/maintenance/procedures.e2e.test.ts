@@ -1,3 +1,4 @@
+// @module-tag advice
 import { cp, rm, writeFile } from 'node:fs/promises'
 import { type LocalCluster, startCluster } from '@restate-preflight/local-cluster'
 import { counterIn } from '@restate-preflight/local-cluster/harness'

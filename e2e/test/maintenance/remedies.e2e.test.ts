@@ -1,3 +1,4 @@
+// @module-tag advice
 import { expect, it } from 'vitest'
 import { operatorOf } from '../../src/operator.ts'
 import { preflight, stepsText } from '../../src/preflight.ts'

@@ -1,3 +1,4 @@
+// @module-tag depth
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, it } from 'vitest'
 import { eventually } from '../../src/eventually.ts'

@@ -1,3 +1,4 @@
+// @module-tag depth
 import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import {
   type ObjectStore,

@@ -1,3 +1,4 @@
+// @module-tag advice
 import { type LocalCluster, serveRestarts } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
 import { describe, expect, it } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag advice
 import { type LocalCluster, startCluster } from '@restate-preflight/local-cluster'
 import { type Counter, counterIn } from '@restate-preflight/local-cluster/harness'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag depth
 /** Damage that only the history shows, while that history is out of reach, shared with another cluster, or not asked for. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'

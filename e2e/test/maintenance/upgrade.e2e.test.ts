@@ -1,3 +1,4 @@
+// @module-tag clusters
 import { mkdtemp } from 'node:fs/promises'
 import { join } from 'node:path'
 import {

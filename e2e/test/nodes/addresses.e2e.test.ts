@@ -1,3 +1,4 @@
+// @module-tag depth
 import { dirname } from 'node:path'
 import { findFreePorts, startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import { startRelay } from '@restate-preflight/local-cluster/harness'

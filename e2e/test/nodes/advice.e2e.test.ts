@@ -1,3 +1,4 @@
+// @module-tag advice
 import { rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'

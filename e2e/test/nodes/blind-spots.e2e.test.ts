@@ -1,3 +1,4 @@
+// @module-tag advice
 import { rename, rm, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import { join } from 'node:path'

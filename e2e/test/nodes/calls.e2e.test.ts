@@ -1,3 +1,4 @@
+// @module-tag depth
 import { writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import { startCluster, type NodeOptions } from '@restate-preflight/local-cluster'

@@ -1,3 +1,4 @@
+// @module-tag advice
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { mountDisk, startCluster } from '@restate-preflight/local-cluster'

@@ -1,3 +1,4 @@
+// @module-tag advice
 import { type LocalCluster, startCluster } from '@restate-preflight/local-cluster'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { eventually } from '../../src/eventually.ts'

@@ -1,3 +1,4 @@
+// @module-tag advice
 import { lacksServer, startCluster } from '@restate-preflight/local-cluster'
 import { it } from 'vitest'
 import { solve } from '../../src/solve.ts'

@@ -1,3 +1,4 @@
+// @module-tag depth
 import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { check, preflight, problems, status } from '../../src/preflight.ts'

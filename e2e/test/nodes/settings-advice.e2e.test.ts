@@ -1,3 +1,4 @@
+// @module-tag advice
 import { startCluster } from '@restate-preflight/local-cluster'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { followAdvice } from '../../src/advice.ts'

@@ -1,3 +1,4 @@
+// @module-tag advice
 import { startCluster } from '@restate-preflight/local-cluster'
 import { snapshotSettings, startObjectStore } from '@restate-preflight/local-cluster/harness'
 import { expect, it } from 'vitest'

@@ -1,3 +1,5 @@
+// @module-tag clusters
+// @module-tag slow
 import { rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import { startCluster, type LocalCluster, type LocalNode } from '@restate-preflight/local-cluster'

@@ -1,3 +1,4 @@
+// @module-tag depth
 import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { whileAtRest } from './at-rest.ts'

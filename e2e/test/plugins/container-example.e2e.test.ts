@@ -1,3 +1,4 @@
+// @module-tag one-node
 import { copyFile, mkdir, mkdtemp, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { buildServerImage, whyNoContainers } from '@restate-preflight/local-cluster'

@@ -1,3 +1,5 @@
+// @module-tag one-node
+// @module-tag slow
 import { once } from 'node:events'
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'

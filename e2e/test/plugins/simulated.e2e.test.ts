@@ -1,3 +1,4 @@
+// @module-tag clusters
 import { readFile } from 'node:fs/promises'
 import { startCluster, type LocalCluster, type ServerVersion } from '@restate-preflight/local-cluster'
 import { simulate, type SimulatedCluster, type Step } from '@restate-preflight/testkit/simulation'

@@ -1,3 +1,4 @@
+// @module-tag commands
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { execa } from 'execa'

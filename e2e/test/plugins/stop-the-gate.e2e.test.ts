@@ -1,3 +1,4 @@
+// @module-tag commands
 /** Tries from which severity each kind of rule stops each command. */
 import { mkdtemp, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// @module-tag one-node
 /** Follows two pages with only the package file and one real server. With PREFLIGHT_RECORD=1, it saves their output in the pages. */
 import { copyFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { createRequire } from 'node:module'

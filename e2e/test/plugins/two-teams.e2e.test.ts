@@ -1,3 +1,5 @@
+// @module-tag one-node
+// @module-tag slow
 /** Two teams share a cluster and the checklist of the manual. Each takes its next command from the screen. */
 import { generateKeyPairSync } from 'node:crypto'
 import { copyFile, mkdtemp, writeFile } from 'node:fs/promises'
@@ -26,7 +28,7 @@ beforeAll(async () => {
   const keyFile = join(cwd, 'identity.pem')
   await writeFile(keyFile, generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }))
   const env = { RESTATE_WORKER__INVOKER__REQUEST_IDENTITY_PRIVATE_KEY_PEM_FILE: keyFile }
-  cluster = resources.use(await startCluster({ nodes: [{ env }] }))
+  cluster = resources.use(await startCluster({ driver: 'processes', nodes: [{ env }] }))
   await cluster.provision({ partitions: 2 })
   await cluster.waitUntilServing({ settled: false })
   developer = developerAt(cluster.node('n1'))
@@ -50,7 +52,7 @@ const serve = async (name: string, metadata: Record<string, string>, keys = iden
     logger: () => undefined,
     ...(keys.length > 0 && { identityKeys: keys }),
   })
-  return resources.use(await serveEndpoint(handler, cluster))
+  return resources.use(await serveEndpoint(handler))
 }
 
 const run = async (...args: readonly string[]): Promise<string> => {

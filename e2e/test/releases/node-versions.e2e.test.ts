@@ -1,3 +1,4 @@
+// @module-tag one-node
 import { spawn } from 'node:child_process'
 import { cp, mkdtempDisposable } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

@@ -1,3 +1,4 @@
+// @module-tag side-by-side
 /** Cron sends a mail for any output, so a quiet run on a healthy cluster must print no line that the earlier release has not printed. */
 import { mkdtemp, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// @module-tag one-node
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'

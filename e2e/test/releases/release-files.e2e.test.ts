@@ -1,3 +1,4 @@
+// @module-tag quick
 import { createHash } from 'node:crypto'
 import { globSync, readFileSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'

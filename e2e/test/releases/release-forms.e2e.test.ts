@@ -1,3 +1,4 @@
+// @module-tag commands
 import { describe, expect, it } from 'vitest'
 import { preflight, problems, type Report } from '../../src/preflight.ts'
 import { stopClockAt } from '../../src/recordings.ts'

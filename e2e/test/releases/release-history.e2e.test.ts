@@ -1,3 +1,4 @@
+// @module-tag commands
 import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import { startPostgres, whyNoPostgres } from '@restate-preflight/local-cluster'

@@ -1,3 +1,4 @@
+// @module-tag one-node
 import { realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { skippedFor, whyNoOwnNetwork } from '@restate-preflight/local-cluster/harness'

@@ -1,3 +1,4 @@
+// @module-tag quick
 import { readdirSync, readFileSync } from 'node:fs'
 import { execa } from 'execa'
 import ts from 'typescript'

@@ -1,3 +1,4 @@
+// @module-tag side-by-side
 /**
  * Lets an earlier release record a history of each healthy set-up. Both releases must then allow restarts, and make them.
  * To age a history, the clock of the command that records it is set back. The clocks of the servers are right.

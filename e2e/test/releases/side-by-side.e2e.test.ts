@@ -1,3 +1,4 @@
+// @module-tag side-by-side
 /**
  * Runs an earlier release and this build on the same real clusters, and compares their exit codes, JSON fields and metric samples.
  * What is new is printed, and anything that is lost or changed fails.

@@ -1,3 +1,4 @@
+// @module-tag one-node
 import { readFile, writeFile } from 'node:fs/promises'
 import {
   developerAt,

@@ -1,3 +1,4 @@
+// @module-tag one-node
 import { writeFile } from 'node:fs/promises'
 import { findFreePorts, type Postgres, startPostgres, whyNoPostgres } from '@restate-preflight/local-cluster'
 import { startReceiver } from '@restate-preflight/local-cluster/harness'

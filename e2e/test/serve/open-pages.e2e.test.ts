@@ -1,3 +1,4 @@
+// @module-tag depth
 import { rename, writeFile } from 'node:fs/promises'
 import { findFreePorts } from '@restate-preflight/local-cluster'
 import { startReceiver } from '@restate-preflight/local-cluster/harness'

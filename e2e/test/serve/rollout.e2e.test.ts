@@ -1,3 +1,4 @@
+// @module-tag depth
 import { writeFile } from 'node:fs/promises'
 import { setTimeout } from 'node:timers/promises'
 import { findFreePorts, startPostgres, whyNoPostgres } from '@restate-preflight/local-cluster'

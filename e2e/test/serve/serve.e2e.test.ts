@@ -1,3 +1,5 @@
+// @module-tag clusters
+// @module-tag slow
 import { writeFile } from 'node:fs/promises'
 import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import { startReceiver } from '@restate-preflight/local-cluster/harness'

@@ -1,3 +1,4 @@
+// @module-tag advice
 import { createServer } from 'node:http'
 import { setTimeout as delay } from 'node:timers/promises'
 import { findFreePorts } from '@restate-preflight/local-cluster'

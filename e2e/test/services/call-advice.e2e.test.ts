@@ -1,3 +1,4 @@
+// @module-tag advice
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { Http2ServerResponse } from 'node:http2'

@@ -1,3 +1,5 @@
+// @module-tag depth
+// @module-tag slow
 /** Kafka events that Restate reads and drops, next to healthy subscriptions that look alike. The truth is what the handlers receive. */
 import { setTimeout as delay } from 'node:timers/promises'
 import {

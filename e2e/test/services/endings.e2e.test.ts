@@ -1,3 +1,4 @@
+// @module-tag one-node
 import { readFileSync } from 'node:fs'
 import { defaultVersion } from '@restate-preflight/local-cluster'
 import { handlers, object, type ObjectContext, rpc, service } from '@restatedev/restate-sdk'

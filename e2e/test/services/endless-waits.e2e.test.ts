@@ -1,3 +1,5 @@
+// @module-tag depth
+// @module-tag slow
 import { type Context, object, type ObjectContext, service } from '@restatedev/restate-sdk'
 import { expect, it } from 'vitest'
 import { followAdvice } from '../../src/advice.ts'

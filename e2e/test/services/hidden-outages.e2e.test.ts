@@ -1,3 +1,5 @@
+// @module-tag depth
+// @module-tag slow
 /** Outages that leave little trace in the calls, each next to a healthy cluster that looks much the same. */
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer } from 'node:net'

@@ -1,3 +1,4 @@
+// @module-tag advice
 import { setTimeout as delay } from 'node:timers/promises'
 import {
   defaultVersion,

@@ -1,3 +1,4 @@
+// @module-tag advice
 import {
   developerAt,
   serveEndpoint,

@@ -1,3 +1,5 @@
+// @module-tag one-node
+// @module-tag slow
 import { setTimeout as delay } from 'node:timers/promises'
 import { serveEndpoint } from '@restate-preflight/local-cluster'
 import {

@@ -1,3 +1,4 @@
+// @module-tag one-node
 /** Plants an invented secret in each place that a user controls, and searches everything that the command writes. */
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'

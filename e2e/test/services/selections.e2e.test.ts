@@ -1,3 +1,5 @@
+// @module-tag depth
+// @module-tag slow
 /** Each kind of selection in advice lists the calls of its finding, at once and after Restate has suspended or paused them. */
 import { writeFile } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'

@@ -1,3 +1,5 @@
+// @module-tag depth
+// @module-tag slow
 import { readFile, writeFile } from 'node:fs/promises'
 import {
   type Developer,

@@ -1,3 +1,4 @@
+// @module-tag depth
 import { writeFile } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
 import { defaultVersion } from '@restate-preflight/local-cluster'

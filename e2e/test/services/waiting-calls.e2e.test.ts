@@ -1,3 +1,5 @@
+// @module-tag depth
+// @module-tag slow
 import { writeFile } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
 import { serveEndpoint, serveServices } from '@restate-preflight/local-cluster'
