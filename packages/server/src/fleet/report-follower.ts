@@ -21,30 +21,27 @@ export const reportFollower = (
   { history, clock, showRecorded }: Host,
   signal: AbortSignal,
 ): ReportFollower => {
-  let known = { shown: new Set<string>(), readAt: -Infinity }
+  let shown = new Set<string>()
   let loading: Promise<void> | undefined
 
-  const load = async (latest: LatestRuns, askedAt: number): Promise<void> => {
-    const before = known
-    for (const { cluster, schedule, run, at } of latest.filter(({ run }) => !before.shown.has(run))) {
+  const load = async (latest: LatestRuns): Promise<void> => {
+    const before = shown
+    for (const { cluster, schedule, run, at } of latest.filter(({ run }) => !before.has(run))) {
       if (signal.aborted) return
       const report = await history.report(run).catch((error: unknown) => {
         // The next run replaces a damaged report.
         if (PreflightError.is(error) && error.code === errorCodes.damagedValueInHistory) return null
         throw error
       })
-      // Earlier releases date a run by their own clock, but it was recorded after the last read.
-      const ageMs = Math.min(Math.max(clock.now() - at, 0), performance.now() - before.readAt)
-      if (report !== null) showRecorded(cluster, schedule, report, ageMs)
+      if (report !== null) showRecorded(cluster, schedule, report, Math.max(clock.now() - at, 0))
     }
-    if (known === before) known = { shown: new Set(latest.map(({ run }) => run)), readAt: askedAt }
+    if (shown === before) shown = new Set(latest.map(({ run }) => run))
   }
 
   return {
     follow: async (maxWaitMs) => {
-      const askedAt = performance.now()
       const latest = await history.watch.latestRuns()
-      loading ??= load(latest, askedAt).then(() => (loading = undefined))
+      loading ??= load(latest).then(() => (loading = undefined))
       try {
         await Promise.race([loading, ...(maxWaitMs === undefined ? [] : [setTimeout(maxWaitMs)])])
       } catch (error) {
@@ -54,7 +51,7 @@ export const reportFollower = (
       return new Map(latest.map(({ cluster, schedule, at }) => [checkKey(cluster, schedule), at]))
     },
     showAllAgain: () => {
-      known = { shown: new Set(), readAt: -Infinity }
+      shown = new Set()
     },
   }
 }
