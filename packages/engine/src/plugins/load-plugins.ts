@@ -42,7 +42,7 @@ const loadPlugin = async (specifier: PluginSpecifier, host: PluginHost): Promise
   if (builtin !== undefined) return builtin()
   const module = await importWithin(host.limitMs ?? loadLimitMs, await pluginFile(specifier, host), specifier)
   return acceptPlugin(
-    module['default'] ?? module['plugin'] ?? ('apiVersion' in module ? module : undefined),
+    module['default'] ?? ('apiVersion' in module ? module : undefined),
     specifier,
     isVersionRange,
   )
