@@ -50,6 +50,10 @@ const directly: typeof openTransport = ({ url, socketPath, passage, tls = {} }, 
   }
 }
 
+/**
+ * The option `proxyEnv` of Node.js cannot replace undici here. It does not trust `tls.ca` for an HTTPS proxy, and neither a timeout of the
+ * request nor its signal ends the wait for a tunnel.
+ */
 const throughProxy: typeof openTransport = ({ url, proxies, tls = {} }, connectTimeout) => {
   // Only a proxy needs undici, which takes long to load.
   const open = async (): Promise<Dispatcher> =>
