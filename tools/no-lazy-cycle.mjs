@@ -29,8 +29,7 @@ const parsed = new Map()
 /** Only relative imports, because the boundaries between packages allow no cycles. */
 function importsOf(file) {
   const text = existsSync(file) ? readFileSync(file, 'utf8') : ''
-  if (!parsed.has(text)) parsed.set(text, ts.preProcessFile(text).importedFiles)
   return parsed
-    .get(text)
+    .getOrInsertComputed(text, () => ts.preProcessFile(text).importedFiles)
     .flatMap(({ fileName }) => (fileName.startsWith('.') ? resolve(dirname(file), fileName) : []))
 }

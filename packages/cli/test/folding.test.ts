@@ -166,11 +166,8 @@ const plugins = await Promise.all(Object.values(builtinPlugins).map((load) => lo
 
 /** Each combination is judged once, although several tests compare it. */
 const judged = new Map<string, Promise<Report>>()
-const judge = (...happened: readonly string[]): Promise<Report> => {
-  const report = judged.get(happened.join()) ?? judgeAnew(happened)
-  judged.set(happened.join(), report)
-  return report
-}
+const judge = (...happened: readonly string[]): Promise<Report> =>
+  judged.getOrInsertComputed(happened.join(), () => judgeAnew(happened))
 
 /** The metadata store only survives two of these faults if it has five members. */
 const costsAVote = new Set(['a dead node', 'a hung node', 'a lost disk', 'a node cut off'])

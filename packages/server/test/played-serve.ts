@@ -140,9 +140,7 @@ const buildReport = async (
   const examines = profile !== 'partial' && !('silence' in faults)
   const services = (['Cart', 'Stock'] as const).filter((service) => examines && service in faults)
   const key = JSON.stringify([down, services, examines])
-  const template = templates.get(key) ?? runChecks(down, examines ? services : null)
-  templates.set(key, template)
-  const report = await template
+  const report = await templates.getOrInsertComputed(key, () => runChecks(down, examines ? services : null))
   const own = services.map((service): OutageReport => ({
     kind: 'handler',
     problem: `all calls to ${service}/${handlers[service]} ${areStuck ? 'are stuck' : 'fail'}`,

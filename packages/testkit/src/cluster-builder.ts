@@ -150,8 +150,7 @@ const builderOf = (
   let addresses = initialAddresses
   const table = new Map<string, Map<string, Fact<unknown>>>()
   const put = (fact: FactDefinition<unknown>, subject: string, value: Fact<unknown>) => {
-    const bySubject = table.get(fact.id) ?? new Map<string, Fact<unknown>>()
-    table.set(fact.id, bySubject.set(subject, value))
+    table.getOrInsertComputed(fact.id, () => new Map()).set(subject, value)
   }
   const builder: ClusterBuilder = {
     set: (fact, value, subject = clusterSubject) => {

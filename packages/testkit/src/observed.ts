@@ -29,11 +29,7 @@ export const observe = (
   const readings = new Map<string, Reading[]>()
   const judgements = evaluateCheck(check, {
     ...{ snapshot: frozen, lifecycle: lifecycleOf(frozen), options, outside },
-    onRead: ({ id }, reading) => {
-      const known = readings.get(id)
-      if (known === undefined) readings.set(id, [reading])
-      else known.push(reading)
-    },
+    onRead: ({ id }, reading) => readings.getOrInsert(id, []).push(reading),
   })
   return { judgements, readings }
 }

@@ -15,7 +15,7 @@ export const readDotenv = (bytes: Buffer, ofProcess: Variables): Variables => {
     const [, name, written = ''] = assignment.exec(line.trim()) ?? []
     const value = written.startsWith('#') ? '' : valueOf(written, variables)
     if (name === undefined || value === null) break
-    variables.set(name, variables.get(name) ?? value)
+    variables.getOrInsert(name, value)
   }
   return Object.fromEntries(variables)
 }

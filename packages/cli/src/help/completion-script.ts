@@ -36,7 +36,7 @@ const nextWords = (commands: readonly CompletedCommand[]): ReadonlyMap<string, R
     const words = id.split(':')
     for (const [index, word] of words.entries()) {
       const typed = words.slice(0, index).join(' ')
-      next.set(typed, (next.get(typed) ?? new Set()).add(word))
+      next.getOrInsert(typed, new Set()).add(word)
     }
   }
   return next

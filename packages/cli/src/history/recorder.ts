@@ -196,12 +196,10 @@ export const listSameClusters = async (
 
 /** Reads something about a cluster only once, so that all snapshots of a run are compared with the same data. */
 const onceFor = <T>(read: (cluster: RecordedCluster, fingerprint: string | null) => T) => {
-  const known = new Map<string, { readonly value: T }>()
+  const known = new Map<string, T>()
   return (cluster: RecordedCluster, snapshot: Snapshot): T => {
     const fingerprint = valueOf(snapshot, facts.nodesConfiguration)?.clusterFingerprint ?? null
     const key = `${cluster.id} ${fingerprint ?? cluster.fingerprint}`
-    const found = known.get(key) ?? { value: read(cluster, fingerprint) }
-    known.set(key, found)
-    return found.value
+    return known.getOrInsertComputed(key, () => read(cluster, fingerprint))
   }
 }

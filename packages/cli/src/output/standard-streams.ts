@@ -16,9 +16,7 @@ const outputs = new Set<StreamName>(['stdout'])
  */
 export const keepStreamErrors = (): void => {
   for (const name of ['stdout', 'stderr'] as const)
-    withoutErrors(process[name], (error) => {
-      if (!refusals.has(name)) refusals.set(name, error)
-    })
+    withoutErrors(process[name], (error) => refusals.getOrInsert(name, error))
 }
 
 const withoutErrors = (stream: NodeJS.WriteStream, onError: (error: NodeJS.ErrnoException) => void): void => {

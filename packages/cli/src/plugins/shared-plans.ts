@@ -8,8 +8,6 @@ export const sharePlans = <Plan>(
   const plans = new Map<string, Promise<Plan>>()
   return (settings) => {
     const key = JSON.stringify([settings.profile, config.clusters?.[settings.cluster ?? '']?.checks])
-    const planned = plans.get(key) ?? plan(settings)
-    plans.set(key, planned)
-    return planned
+    return plans.getOrInsertComputed(key, () => plan(settings))
   }
 }

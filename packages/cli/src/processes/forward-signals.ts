@@ -27,7 +27,7 @@ export const forwardSignals = (command: Command): AsyncDisposable => {
     if (hasReachedGroup !== true || leadsOwnGroup(command)) command.kill(signal)
   }
   const onSignal = (signal: NodeJS.Signals): void => {
-    if (!pending.has(signal)) pending.set(signal, forward(signal))
+    void pending.getOrInsertComputed(signal, forward)
   }
   const handling = handleSignals(cancellingSignals, onSignal)
   // A witness that is older than the command could report a signal that the command has missed.

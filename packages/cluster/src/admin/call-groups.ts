@@ -34,8 +34,7 @@ export const callGroupsIn = (
       .filter((word) => /^[\p{L}:,.]+$/u.test(word))
       .slice(0, 2)
       .join(' ')}`
-    if (!kinds.has(words)) kinds.set(words, kinds.size)
-    return { status, ...(code !== undefined && { code }), reason, kind: kinds.get(words) ?? 0 }
+    return { status, ...(code !== undefined && { code }), reason, kind: kinds.getOrInsert(words, kinds.size) }
   }
   const groupOf = (row: GroupRow, state: CallState, firstMs: number, lastMs: number): CallGroup => ({
     service: row.service,

@@ -32,7 +32,6 @@ export const inactiveReplicas = ({ members }: Members): ReadonlyMap<number | nul
   )
   for (const node of seen.filter((one) => one.state === 'alive'))
     for (const { partitionId, replayStatus } of node.partitions)
-      if (replayStatus !== 'active')
-        inactive.set(node.id, (inactive.get(node.id) ?? new Set<number>()).add(partitionId))
+      if (replayStatus !== 'active') inactive.getOrInsert(node.id, new Set()).add(partitionId)
   return inactive
 }

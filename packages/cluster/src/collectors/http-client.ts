@@ -55,10 +55,8 @@ const defaults = { timeoutMs: 5_000, maxBytes: 1 << 20 } as const
 export const openHttpClient = ({ fact, tls = {}, admin, signal }: HttpClientOptions): OpenHttpClient => {
   const secrets = new Set<string>()
   const agents = new Map<1 | 2, Agent>()
-  const agentFor = (version: 1 | 2): Agent => {
-    const known = agents.get(version)
-    if (known !== undefined) return known
-    const agent = new Agent({
+  const createAgent = (version: 1 | 2): Agent =>
+    new Agent({
       connect: tlsOptions(tls),
       allowH2: version === 2,
       // With TLS, the HTTP version is negotiated. Without TLS, it must be known.
@@ -67,9 +65,6 @@ export const openHttpClient = ({ fact, tls = {}, admin, signal }: HttpClientOpti
           new URL(origin).protocol === 'http:' ? new H2CClient(origin) : new Pool(origin, options),
       }),
     })
-    agents.set(version, agent)
-    return agent
-  }
 
   const request = async (
     method: 'GET' | 'HEAD' | 'POST',
@@ -93,7 +88,7 @@ export const openHttpClient = ({ fact, tls = {}, admin, signal }: HttpClientOpti
           : { headers: { ...headers, ...jsonHeaders }, body: JSON.stringify({ query }) }),
         ...(redirect === undefined ? {} : { redirect }),
         signal: deadline,
-        dispatcher: agentFor(httpVersion),
+        dispatcher: agents.getOrInsertComputed(httpVersion, createAgent),
       })
       const body =
         response.body === null ? { bytes: Buffer.alloc(0) } : await readBody(response.body, maxBytes)

@@ -16,11 +16,10 @@ export const locateValues = (text: string): ((path: ConfigPath) => Position | nu
   const { contents } = parseDocument(text, { lineCounter: lines, uniqueKeys: false, prettyErrors: false })
   const isJson = /^\s*[{[]/.test(text)
   const pairsByMap = new Map<YAMLMap, ReadonlyMap<string, Pair>>()
-  const pairIn = (map: YAMLMap, name: string): Pair | undefined => {
-    const pairs = pairsByMap.get(map) ?? new Map(map.items.map((pair) => [nameOf(pair), pair]))
-    pairsByMap.set(map, pairs)
-    return pairs.get(name)
-  }
+  const pairIn = (map: YAMLMap, name: string): Pair | undefined =>
+    pairsByMap
+      .getOrInsertComputed(map, () => new Map(map.items.map((pair) => [nameOf(pair), pair])))
+      .get(name)
   return (path) => {
     let value: unknown = contents
     let place: unknown = isJson ? contents : null

@@ -83,9 +83,7 @@ const rhythmOf = async (text: string): Promise<Rhythm> => {
   const { longestPauseMs, parseCron } = await import('./cron.ts')
   const cron = parseCron(text)
   if ('reason' in cron) throw new PreflightError('RP1004', cron.reason)
-  const intervalMs = pauses.get(cron.expression) ?? longestPauseMs(cron)
-  pauses.set(cron.expression, intervalMs)
-  return { intervalMs, cron }
+  return { intervalMs: pauses.getOrInsertComputed(cron.expression, () => longestPauseMs(cron)), cron }
 }
 
 const cronsIn = (

@@ -136,13 +136,11 @@ type Values = (name: string) => readonly string[] | undefined
 
 const collectValues = (all: readonly Data[], order: Order): Values => {
   const known = new Map<string, readonly string[] | undefined>()
-  return (name) => {
-    if (!known.has(name)) {
+  return (name) =>
+    known.getOrInsertComputed(name, () => {
       const given = all.flatMap(({ [name]: value }) => (value === undefined ? [] : [value]))
-      known.set(name, given.length === 0 ? undefined : distinct(given, order))
-    }
-    return known.get(name)
-  }
+      return given.length === 0 ? undefined : distinct(given, order)
+    })
 }
 
 /** A single value keeps its order, several values are sorted. */

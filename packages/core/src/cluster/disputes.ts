@@ -38,11 +38,10 @@ type Views = ReadonlyMap<string, GossipView>
 type Denials = ReadonlyMap<string, readonly string[]>
 
 const collectDenials = (views: Views): Denials => {
-  const denials = new Map<string, readonly string[]>()
+  const denials = new Map<string, string[]>()
   for (const [viewer, { nodes }] of views) {
     for (const { id, state } of nodes) {
-      const node = nodeKey(id)
-      if (state !== 'alive') denials.set(node, [...(denials.get(node) ?? []), viewer])
+      if (state !== 'alive') denials.getOrInsert(nodeKey(id), []).push(viewer)
     }
   }
   return denials

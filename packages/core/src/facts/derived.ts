@@ -13,14 +13,8 @@ import type { ClusterStateView, Log, Logs, NodeView, ReplicaView } from '../mode
 export const derived = <Value extends object, Result>(
   derive: (value: Value) => Result,
 ): ((value: Value) => Result) => {
-  const known = new WeakMap<Value, { readonly result: Result }>()
-  return (value) => {
-    const before = known.get(value)
-    if (before !== undefined) return before.result
-    const result = derive(value)
-    known.set(value, { result })
-    return result
-  }
+  const known = new WeakMap<Value, Result>()
+  return (value) => known.getOrInsertComputed(value, derive)
 }
 
 /** The same for a list of values, which may be a new list each time. The last result is kept as long as the first value exists. */

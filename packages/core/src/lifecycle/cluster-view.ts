@@ -109,7 +109,7 @@ const absentKeysIn = (snapshot: Snapshot): readonly string[] => {
 const fingerprintsOf = (snapshot: Snapshot): ReadonlyMap<string, ReadonlySet<string>> => {
   const found = new Map<string, Set<string>>()
   const add = (key: string, fingerprint: string | null) => {
-    if (fingerprint !== null) found.set(key, (found.get(key) ?? new Set()).add(fingerprint))
+    if (fingerprint !== null) found.getOrInsert(key, new Set()).add(fingerprint)
   }
   for (const [key, fingerprint] of valuesOf(snapshot, facts.fingerprint)) add(key, fingerprint)
   for (const [key, read] of valuesOf(snapshot, facts.linearizableRead)) add(key, read.clusterFingerprint)

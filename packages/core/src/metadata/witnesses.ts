@@ -90,15 +90,14 @@ const findProcesses = derived((snapshot: Snapshot): ReadonlyMap<string, ServerPr
   const processes = new Map<string, ServerProcess>()
   const note = ({ id, generation }: GenerationalNodeId, ageSeconds: number, readMs: number): void => {
     const node = nodeKey(id)
-    if (processes.has(node)) return
-    processes.set(node, {
+    processes.getOrInsertComputed(node, () => ({
       node,
       generation,
       address: registered.find((one) => one.id === id)?.address ?? null,
       ageSeconds,
       startedMs: readMs - 1_000 * ageSeconds,
       aheadMs: readClock(snapshot, node),
-    })
+    }))
   }
   for (const { key } of snapshot.nodes) {
     const ident = factOf(snapshot, facts.ident, key)

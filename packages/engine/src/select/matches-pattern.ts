@@ -4,9 +4,7 @@ const expressions = new Map<string, RegExp>()
 /** Whether a check ID matches an ID or glob. */
 export const matchesPattern = (pattern: string, checkId: string): boolean => {
   if (pattern.replaceAll('*', '').length > checkId.length) return false
-  const expression = expressions.get(pattern) ?? compilePattern(pattern)
-  expressions.set(pattern, expression)
-  return expression.test(checkId)
+  return expressions.getOrInsertComputed(pattern, compilePattern).test(checkId)
 }
 
 const compilePattern = (pattern: string): RegExp => {

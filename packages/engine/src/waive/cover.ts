@@ -125,7 +125,7 @@ const gravityWith = <E extends Coverable>(
     const causes = causesOf(entry)
     const counts = standingOf(entry) !== 'transient' && !accepted.has(entry)
     if (!counts || !causes.every((cause) => accepted.has(cause))) continue
-    for (const cause of causes) costs.set(cause, [...(costs.get(cause) ?? []), entry.severity])
+    for (const cause of causes) costs.getOrInsert(cause, []).push(entry.severity)
   }
   return (entry) => worstSeverity([entry.severity, ...(costs.get(entry) ?? [])]) ?? entry.severity
 }

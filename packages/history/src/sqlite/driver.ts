@@ -57,9 +57,7 @@ const preparerFor = (database: DatabaseSync): ((sql: string) => StatementSync) =
     // Some pragmas take effect when they are prepared.
     if (/^\s*pragma/iu.test(sql)) return database.prepare(sql)
     if (statements.size > maxStatements) statements.clear()
-    const statement = statements.get(sql) ?? database.prepare(sql)
-    statements.set(sql, statement)
-    return statement
+    return statements.getOrInsertComputed(sql, () => database.prepare(sql))
   }
 }
 

@@ -80,8 +80,9 @@ export const openGateway = (
 
   const forwarded = async (pod: string, port: number, url: string, signal: AbortSignal) => {
     const key = `${pod}:${port}`
-    const opening = forwards.get(key) ?? openPortForward(api, { namespace, pod, port }, timeoutMs)
-    forwards.set(key, opening)
+    const opening = forwards.getOrInsertComputed(key, () =>
+      openPortForward(api, { namespace, pod, port }, timeoutMs),
+    )
     const forward = await opening
     const sinceMs = performance.now()
     const failure = await forward.prepare(signal)

@@ -31,9 +31,7 @@ export const zoneReader = (api: KubernetesApi) => {
     // Recent versions of Kubernetes copy the label to the pod.
     const own = object.metadata?.labels?.[zoneLabel]
     if (own !== undefined || kubeNode === null) return own ?? null
-    const zone = known.get(kubeNode) ?? read(kubeNode, signal)
-    known.set(kubeNode, zone)
-    return zone
+    return known.getOrInsertComputed(kubeNode, () => read(kubeNode, signal))
   }
   return async (pods: readonly RestatePod[], signal: AbortSignal): Promise<Zones> => {
     const results = await Promise.allSettled(

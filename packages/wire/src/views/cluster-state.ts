@@ -85,12 +85,7 @@ const sharing = <Input, Output>(
   keyOf: (input: Input) => unknown,
 ): ((input: Input) => Output) => {
   const known = new Map<unknown, Output>()
-  return (input) => {
-    const key = keyOf(input)
-    const output = known.get(key) ?? convert(input)
-    known.set(key, output)
-    return output
-  }
+  return (input) => known.getOrInsertComputed(keyOf(input), () => convert(input))
 }
 
 const runModes: ReadonlyMap<number, 'leader' | 'follower'> = new Map([

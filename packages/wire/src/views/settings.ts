@@ -19,8 +19,7 @@ export const toNodeSettings = (
   for (const [node, key, value = null] of rows) {
     const id = plainIdOf(node)
     if (id === null || key === null || key === undefined || !isSettingName(key)) continue
-    const settings = byNode.get(id) ?? new Map<string, string | null>()
-    byNode.set(id, settings.set(key, shownSetting(key, value, digest)))
+    byNode.getOrInsertComputed(id, () => new Map()).set(key, shownSetting(key, value, digest))
   }
   return new Map(
     [...byNode].map(([id, settings]) => [

@@ -38,13 +38,7 @@ export const namingFor = (redaction: Redaction, keyFile: string | undefined): Fi
 /** Numbers names in the order of their first use: the numbers reveal nothing, not even if a name is guessed. */
 const numbering = (): Naming => {
   const numbers = new Map<string, string>()
-  return (text) => {
-    const known = numbers.get(text)
-    if (known !== undefined) return known
-    const number = String(numbers.size + 1)
-    numbers.set(text, number)
-    return number
-  }
+  return (text) => numbers.getOrInsert(text, String(numbers.size + 1))
 }
 
 const readKey = (file: string): Buffer => {

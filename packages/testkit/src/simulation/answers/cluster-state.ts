@@ -75,8 +75,7 @@ const known = new WeakMap<ClusterViewModel['epochs'], Map<string, Spell>>()
 const spelledNodes = (view: ClusterViewModel, adminVersion: SimulatedVersion, epochMs: number): Spell => {
   const askedAt = view.refreshedAt - (view.refreshedAt % durations.clusterView)
   const key = `${adminVersion} ${epochMs + askedAt}`
-  const before = known.get(view.epochs) ?? new Map<string, Spell>()
-  known.set(view.epochs, before)
+  const before = known.getOrInsertComputed(view.epochs, () => new Map())
   const spell = before.get(key) ?? createSpell(view.epochs, adminVersion, epochMs, askedAt)
   // Admin nodes ask at different times, but never more than two intervals apart.
   if (before.size > maxIntervals) before.clear()
@@ -123,9 +122,7 @@ const placements = (epochs: ClusterViewModel['epochs']) => {
     if (entry === null || entry.body instanceof Uint8Array) continue
     const { current, next } = entry.body
     for (const id of new Set([...current.replicaSet, ...(next?.replicaSet ?? [])])) {
-      const others = found.get(id) ?? []
-      others.push({ partition, epoch: entry.body })
-      found.set(id, others)
+      found.getOrInsert(id, []).push({ partition, epoch: entry.body })
     }
   }
   return found

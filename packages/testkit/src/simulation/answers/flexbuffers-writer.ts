@@ -102,13 +102,12 @@ class Writer {
   }
 
   private key(name: string): number {
-    const known = this.keys.get(name)
-    if (known !== undefined) return known
-    const at = this.length
-    this.reserve(name.length + 1)
-    this.length += this.buffer.write(`${name}\0`, at, 'latin1')
-    this.keys.set(name, at)
-    return at
+    return this.keys.getOrInsertComputed(name, () => {
+      const at = this.length
+      this.reserve(name.length + 1)
+      this.length += this.buffer.write(`${name}\0`, at, 'latin1')
+      return at
+    })
   }
 
   private text(text: string): Slot {

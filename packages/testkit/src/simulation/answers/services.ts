@@ -33,13 +33,8 @@ export interface ServedRpc {
 /** The nodes mostly cache the same large values, so each one is encoded into a reply only once. */
 const replies = new WeakMap<Uint8Array, Uint8Array>()
 
-const cachedReply = (encoded: Uint8Array): Uint8Array => {
-  const before = replies.get(encoded)
-  if (before !== undefined) return before
-  const reply = rpcs.getMetadata.serializeResponse({ encoded })
-  replies.set(encoded, reply)
-  return reply
-}
+const cachedReply = (encoded: Uint8Array): Uint8Array =>
+  replies.getOrInsertComputed(encoded, () => rpcs.getMetadata.serializeResponse({ encoded }))
 
 const served = <Request, Response>(
   rpc: Rpc<Request, Response>,

@@ -25,13 +25,8 @@ export interface Encoder {
 
 export const createEncoder = (encoding: Encoding): Encoder => {
   const known = new WeakMap<object, Uint8Array>()
-  const encoded: Encoder['encoded'] = (body, spell) => {
-    const before = known.get(body)
-    if (before !== undefined) return before
-    const bytes = encodeMetadataValue(spell(body, encoding))
-    known.set(body, bytes)
-    return bytes
-  }
+  const encoded: Encoder['encoded'] = (body, spell) =>
+    known.getOrInsertComputed(body, () => encodeMetadataValue(spell(body, encoding)))
   const valueOf = <Body extends object>(
     { version, body }: StoreEntry<Body>,
     spell: (body: Body, encoding: Encoding) => Writable,
