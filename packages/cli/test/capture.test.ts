@@ -65,7 +65,7 @@ const namesIn = (recording: Recording): readonly string[] => {
 }
 
 const isNamed = (text: string, name: string): boolean =>
-  new RegExp(`(?<![\\w-])${name.replaceAll('.', '\\.')}(?![\\w-])`).test(text)
+  new RegExp(`(?<![\\w-])${RegExp.escape(name)}(?![\\w-])`).test(text)
 
 /** The same recording with other node names. */
 const renamed = (recording: Recording, names: Readonly<Record<string, string>>): Recording =>

@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs'
 import { isatty } from 'node:tty'
+import { convertProcessSignalToExitCode } from 'node:util'
 import { isProgramMissing } from '@restate-preflight/core/host'
 import { findProgram } from './find-program.ts'
 import { forwardSignals } from './forward-signals.ts'
-import { cancellingSignals, deliverSignals, exitCodeAfter, handleSignals } from './signals.ts'
+import { cancellingSignals, deliverSignals, handleSignals } from './signals.ts'
 
 /** The reason why a command could not start, with the exit code that a shell would return. */
 export interface NotStarted {
@@ -53,9 +54,17 @@ export const runCommand = async (
   // Nothing may be awaited between this and the start.
   await deliverSignals()
   if (received[0] !== undefined)
-    return { exitCode: exitCodeAfter(received[0]), reason: `received ${received[0]}`, isCancelled: true }
+    return {
+      exitCode: convertProcessSignalToExitCode(received[0]),
+      reason: `received ${received[0]}`,
+      isCancelled: true,
+    }
   if (unless?.aborted === true)
-    return { exitCode: exitCodeAfter('SIGTERM'), reason: 'was interrupted', isCancelled: true }
+    return {
+      exitCode: convertProcessSignalToExitCode('SIGTERM'),
+      reason: 'was interrupted',
+      isCancelled: true,
+    }
   const child = execa(line, args, {
     stdio: 'inherit',
     reject: false,
@@ -82,7 +91,7 @@ export const runCommand = async (
   const { exitCode, signal, code } = await child
   running = false
   if (exitCode !== undefined) return exitCode
-  if (signal !== undefined) return exitCodeAfter(signal)
+  if (signal !== undefined) return convertProcessSignalToExitCode(signal)
   return isProgramMissing(code, file, env['PATH'] ?? process.env['PATH'], existsSync)
     ? { exitCode: notFound, reason: 'command not found' }
     : { exitCode: notExecutable, reason: code === 'EACCES' ? 'permission denied' : (code ?? 'unknown error') }

@@ -4,8 +4,8 @@
  * @packageDocumentation
  */
 
-import { constants } from 'node:os'
 import { setImmediate } from 'node:timers/promises'
+import { convertProcessSignalToExitCode } from 'node:util'
 
 /** The signals that cancel a job. */
 export const cancellingSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
@@ -51,9 +51,6 @@ export const deliverSignals = async (): Promise<void> => {
   await setImmediate()
 }
 
-/** The exit code of a process that a signal has ended, as a shell reports it. */
-export const exitCodeAfter = (signal: NodeJS.Signals): number => 128 + constants.signals[signal]
-
 const lastHandledMs = new Map<NodeJS.Signals, number>()
 
 const exitUnlessHandled = (signal: NodeJS.Signals): void => {
@@ -64,5 +61,5 @@ const exitUnlessHandled = (signal: NodeJS.Signals): void => {
   }
   if (nowMs - (lastHandledMs.get(signal) ?? -Infinity) < repeatedSignalMs) return
   // The listeners of plugins can clean up first.
-  process.nextTick(() => process.exit(exitCodeAfter(signal)))
+  process.nextTick(() => process.exit(convertProcessSignalToExitCode(signal)))
 }

@@ -29,7 +29,7 @@ export const textRedaction = (tokens: Tokens, known: KnownNames): TextRedaction 
   const names = [...known.keys()]
     .toSorted((a, b) => b.length - a.length)
     // Case-sensitive, because n1 may be the name of N3.
-    .map((name) => `(?-i:(?<![\\w-])${escaped(name)}(?![\\w-]))`)
+    .map((name) => `(?-i:(?<![\\w-])${RegExp.escape(name)}(?![\\w-]))`)
   const replaced = (found: string): string => {
     const name = known.get(found)
     if (name !== undefined) return name
@@ -57,5 +57,3 @@ const addressIn = (found: string, tokens: Tokens): string => {
   const [, address = found, rest = ''] = /^(.*?)([.:!?]*)$/s.exec(found) ?? []
   return `${tokens.address(address)}${rest}`
 }
-
-const escaped = (text: string): string => text.replace(/[.*+?^${}()|[\]\\/-]/g, String.raw`\$&`)

@@ -10,7 +10,7 @@ export const matchesPattern = (pattern: string, checkId: string): boolean => {
 const compilePattern = (pattern: string): RegExp => {
   const [first, ...others] = pattern
     .split(/\*+/)
-    .map((part) => part.replaceAll(/[\\^$.|+()[\]{}]/g, String.raw`\$&`).replaceAll('?', '[^/]'))
+    .map((part) => part.split('?').map(RegExp.escape).join('[^/]'))
   // A lookahead keeps the first match of a part. Trying all matches would take exponential time in the number of stars.
   const rest = others.map((part, index) =>
     index === others.length - 1 ? `[^/]*${part}` : `(?=(?<p${index}>[^/]*?${part}))\\k<p${index}>`,
