@@ -7,9 +7,12 @@ import { findRuleRow, ruleTable, type RuleTerms } from '@restate-preflight/engin
 export const listCustomChecks = (plugins: readonly Plugin[]): readonly Check[] =>
   plugins.filter(({ name }) => !isBuiltin(name)).flatMap(({ checks }) => checks)
 
+/** Whether the profile has the selector with which the built-in gates let the fix of a service through. */
+const hasAdvisoryServices = ({ advisory }: Settings): boolean => advisory.includes('services')
+
 /** Whether the profile selects the checks, and extends a gate or lets the fix of a service through as a gate does. */
-const isGateProfile = ({ gate, advisory, listedBy }: Settings): boolean =>
-  (gate !== null || advisory.includes('services')) && listedBy.select === 'profile'
+const isGateProfile = (settings: Settings): boolean =>
+  (settings.gate !== null || hasAdvisoryServices(settings)) && settings.listedBy.select === 'profile'
 
 export const enforcesCustomChecks = ({ enforceCustomChecks }: Config): boolean =>
   enforceCustomChecks !== false
@@ -42,7 +45,7 @@ export const selectCustomChecks = (settings: Settings, plugins: readonly Plugin[
 export const applyRuleTable = (planned: PlannedCheck, settings: Settings, config: Config): PlannedCheck => {
   const { check } = planned
   const configured = settings.checks[check.id]?.required
-  const excusesServices = isGateProfile(settings) && settings.advisory.includes('services')
+  const excusesServices = isGateProfile(settings) && hasAdvisoryServices(settings)
   const terms: RuleTerms = {
     isAdvisory: planned.advisory === true,
     isRequired: configured === true || settings.counted.some((selector) => matchesSelector(selector, check)),

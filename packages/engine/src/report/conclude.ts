@@ -1,5 +1,5 @@
 import { compareText } from '@restate-preflight/core'
-import type { AbortCause } from '@restate-preflight/core/host'
+import { type AbortCause, isBuiltinServiceCheck } from '@restate-preflight/core/host'
 import type { Plan } from '../select/plan.ts'
 import { blameServices } from './blame-services.ts'
 import type { PartitionEvidence } from './evidence.ts'
@@ -86,5 +86,5 @@ const inferEvidence = ({ cluster, checks }: ReportDraft): PartitionEvidence => (
   source: cluster.services === undefined ? null : 'query',
   isNeeded:
     cluster.nodes.length === 0 &&
-    checks.some(({ plugin, outcome }) => plugin === 'services' && outcome === 'unknown'),
+    checks.some(({ id, outcome }) => isBuiltinServiceCheck(id) && outcome === 'unknown'),
 })

@@ -4,7 +4,7 @@
  */
 
 import { facts, type Lifecycle, type Snapshot, valueOf } from '@restate-preflight/core'
-import { isWithoutNodes, neededFacts, pluginOf } from '@restate-preflight/core/host'
+import { isBuiltinServiceCheck, isWithoutNodes, neededFacts } from '@restate-preflight/core/host'
 import type { JudgedCheck } from '../judge/judged-check.ts'
 import type { OutageReport } from './outages/outage-report.ts'
 import { partitionsOf } from './overview/partitions.ts'
@@ -42,7 +42,7 @@ export const selectEvidence = (
   source: PartitionEvidence['source'],
 ): PartitionEvidence => {
   const selected = checks.flatMap(({ check, isLeftOut }) => (isLeftOut ? [] : check))
-  const isOnlyServices = selected.every(({ id }) => pluginOf(id) === 'services')
+  const isOnlyServices = selected.every(({ id }) => isBuiltinServiceCheck(id))
   return {
     source: isOnlyServices && source !== 'query' ? null : source,
     isNeeded: neededFacts(selected).some(({ id }) => id === facts.probes.id || id === facts.invocations.id),

@@ -2,6 +2,7 @@ import { compareText, type Finding } from '@restate-preflight/core'
 import {
   builtinNamespaces,
   compareSeverity,
+  isBuiltinServiceCheck,
   isCounted,
   loweringGrade,
   pluginOf,
@@ -126,7 +127,7 @@ const whyNoGrade = ({ name, checks, lowering, isCovered }: PluginResults, report
   if (lowering.length > 0) return null
   if (checks.some(({ id }) => report.history?.notChecked.includes(id))) return historyFailureTexts.read
   if (name === 'health' && report.cluster.nodes.length === 0) return 'no node was checked'
-  return name === 'services' ? whyNothingToExamine(report) : null
+  return checks.some(({ id }) => isBuiltinServiceCheck(id)) ? whyNothingToExamine(report) : null
 }
 
 /** The checks of services pass if they find no bad call, which says nothing until a call has ended. */

@@ -1,5 +1,5 @@
 import { counted, type Finding, list } from '@restate-preflight/core'
-import { isCounted, isCustomCheck, pluginOf } from '@restate-preflight/core/host'
+import { isBuiltinServiceCheck, isCounted, isCustomCheck } from '@restate-preflight/core/host'
 import {
   historyFailureTexts,
   isServiceOutage,
@@ -63,9 +63,9 @@ export const leadsWithOutage = (report: Report): boolean => {
   if (stopping.length > 0 && stopping.every(isCustomCheck)) return namesNodeOfOutage(stopping, report)
   const [outage] = outagesInReport(report)
   if (outage === undefined || !isServiceOutage(outage)) return true
-  if (stopping.some(isServiceCheck)) return true
+  if (stopping.some(isBuiltinServiceCheck)) return true
   return !report.findings.some(
-    ({ check, advisory, waiver }) => isServiceCheck(check) && (advisory === true || waiver !== null),
+    ({ check, advisory, waiver }) => isBuiltinServiceCheck(check) && (advisory === true || waiver !== null),
   )
 }
 
@@ -74,8 +74,6 @@ const namesNodeOfOutage = (checks: readonly string[], { findings, cluster }: Rep
     .filter(({ check }) => checks.includes(check))
     .flatMap(({ targets }) => targets)
     .some(({ kind, id }) => kind === 'node' && cluster.impact.nodes.includes(id))
-
-const isServiceCheck = (id: string): boolean => pluginOf(id) === 'services'
 
 /** What a result does not cover, in sentences: an outage that does not count, and the parts that were not examined. */
 export const caveatsOf = (report: Report): string => {

@@ -2,9 +2,9 @@ import { hasOpenTargets, type Report, type Verdict } from '@restate-preflight/en
 import { agree, counted, type Finding, list } from '@restate-preflight/core'
 import {
   compareSeverity,
+  isBuiltinServiceCheck,
   isCustomCheck,
   isHiddenByWaiver,
-  pluginOf,
   severities,
   standingOf,
 } from '@restate-preflight/core/host'
@@ -57,7 +57,7 @@ const explainPass = (advisory: readonly Finding[], report: Report): string => {
   const { run } = report
   if (advisory.every((finding) => isAboutOtherService(finding, report)))
     return `${counted(advisory.length, 'finding')} ${agree(advisory.length, 'is', 'are')} about other services`
-  const isOfServices = advisory.every(({ check }) => pluginOf(check) === 'services')
+  const isOfServices = advisory.every(({ check }) => isBuiltinServiceCheck(check))
   const isBroken = advisory.some(({ severity }) => compareSeverity(severity, 'high') >= 0)
   if (run.profile === 'pre-deploy' && isOfServices && isBroken)
     return 'a broken service does not block its fix'

@@ -1,4 +1,4 @@
-import { instantOf } from '@restate-preflight/core/host'
+import { instantOf, isBuiltinServiceCheck } from '@restate-preflight/core/host'
 import {
   hasReadCalls,
   isServiceOutage,
@@ -63,7 +63,7 @@ export const isLull = (
     gone.every((key) => recent.some((one) => one.key === key && one.hasRelapsed)) &&
     outages.every((key) => reported.outages?.includes(key)) &&
     problems.every((key) => reported.problems.includes(key)) &&
-    reported.problems.every((key) => problems.includes(key) || key.startsWith('services/'))
+    reported.problems.every((key) => problems.includes(key) || isBuiltinServiceCheck(key))
   )
 }
 

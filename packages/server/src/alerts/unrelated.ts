@@ -4,7 +4,7 @@
  * @packageDocumentation
  */
 
-import { pluginOf } from '@restate-preflight/core/host'
+import { isBuiltinServiceCheck } from '@restate-preflight/core/host'
 import { hasReadCalls, isServiceOutage, outagesInReport, type Report } from '@restate-preflight/engine'
 import { withoutOutages } from '../open-problems.ts'
 import {
@@ -114,7 +114,7 @@ const listKeys = ({ condition, waived }: Incident): readonly string[] =>
   condition === null ? waived : listReportedKeys(condition)
 
 /** For the key of a problem or an outage, and for the ID of a check. */
-const isOfServices = (key: string): boolean => isServiceOutage(key) || pluginOf(key) === 'services'
+const isOfServices = (key: string): boolean => isServiceOutage(key) || isBuiltinServiceCheck(key)
 
 /** Earlier releases have only stored whether calls are affected. */
 const hasClusterOutage = (condition: AlertCondition | null): boolean =>
@@ -122,5 +122,7 @@ const hasClusterOutage = (condition: AlertCondition | null): boolean =>
   (condition.isBlind || !(condition.outages?.every(isServiceOutage) ?? !condition.affectsCalls))
 
 /** The node or the service in the key of a problem or an outage. */
-const findSubject = (key: string): readonly string[] =>
-  (/ (N\d+)$/u.exec(key) ?? /^(?:handler |services\/\S+ #)([^/]+)/u.exec(key))?.slice(1) ?? []
+const findSubject = (key: string): readonly string[] => {
+  const service = isBuiltinServiceCheck(key) ? /^\S+ #([^/]+)/u : /^handler ([^/]+)/u
+  return (/ (N\d+)$/u.exec(key) ?? service.exec(key))?.slice(1) ?? []
+}

@@ -2,7 +2,7 @@ import { agree, counted, facts, type FindingDraft, type Snapshot, valueOf } from
 import {
   factOf,
   isAboutServices,
-  pluginOf,
+  isCustomCheck,
   retainsCalls,
   whyServicesAreLeftOut,
   withSeparators,
@@ -26,8 +26,8 @@ export const examineServices = (observations: Observations): ExaminedPart => {
   if (checks.length === 0) return unexaminedPart('no check of services was run')
   if (checks.every((judged) => judgedCount(judged) === 0))
     return unexaminedPart(whyUnjudged(checks, snapshot))
-  // Other plugins have their own lines in a report, even if they read the Admin API.
-  const own = checks.filter(({ check }) => pluginOf(check.id) === 'services')
+  // Custom checks have their own lines in a report, even if they read the Admin API.
+  const own = checks.filter(({ check }) => !isCustomCheck(check.id))
   const unknown = own.filter((judged) => judgedCount(judged) === 0).length
   const found = own.flatMap(listSevereDrafts)
   const unread = [facts.outcomes, facts.failingCalls].some((fact) => hasFailed(factOf(snapshot, fact)))
