@@ -54,7 +54,7 @@ export {
   valueLimitIn,
 } from './metadata/metadata-size-limit.ts'
 export { type ControllerPatience, findControllerPatience } from './cluster/controller-settings.ts'
-export { findSnapshotsAhead, type LogFacts } from './cluster/snapshots-ahead.ts'
+export { findSnapshotsAhead, type LogFacts } from './cluster/partition-snapshots-ahead.ts'
 export { changeText } from './model/change.ts'
 export { changesOfEdit } from './metadata/edits.ts'
 export { compareFeatures } from './metadata/feature-sighting.ts'

@@ -14,7 +14,7 @@ import { describeSchedules } from './describe-schedules.ts'
 import { findFleetMaxAge, outlineOf, type Outlines } from './fleet/outline.ts'
 import { type FleetMember, rankFleetMembers } from './fleet/roster.ts'
 import type { SchedulerHost } from './fleet/scheduler-host.ts'
-import { differenceAmong, workersOf, wrongClocksAmong } from './fleet/workers.ts'
+import { differenceAmong, listServeWorkers, wrongClocksAmong } from './fleet/workers.ts'
 import { serveGrpcHealth } from './grpc-health.ts'
 import { createApp } from './http/app.ts'
 import { listen, type TlsFiles } from './http/listen.ts'
@@ -102,7 +102,7 @@ export const serve = async (input: ServeInput): Promise<void> => {
     },
     now: clock.now,
     unrecordedAlerts: () => memory.latest(),
-    workers: () => workersOf(members),
+    workers: () => listServeWorkers(members),
     assets,
     explain: (check) => setup.explain(check),
     metrics: await metricsOf(live, self, input.takePluginErrors, findMaxAgeMs),
@@ -159,7 +159,7 @@ export const serve = async (input: ServeInput): Promise<void> => {
   const closeRemoved = removalCloser(context)
   const onMembers: SchedulerHost['onMembers'] = (current) => {
     members = current
-    const workers = workersOf(members)
+    const workers = listServeWorkers(members)
     const [difference, clocks] = [differenceAmong(workers), wrongClocksAmong(workers)]
     if (self.set('workers', difference)) log(difference ?? 'all workers have the same configuration')
     if (self.set('clock', clocks)) log(clocks ?? 'the clocks of all workers agree with the database')

@@ -4,14 +4,20 @@ import type { ClusterStateView, ReplicaView } from '@restate-preflight/core/mode
 import type { Endings } from './silence.ts'
 
 /** The part of a check's context that finds the partitions of a worker. */
-interface WorkerContext extends Endings {
+interface WorkerNodeContext extends Endings {
   readonly target: Target
   readonly options: { readonly maxAgeMs: number }
   available(fact: 'views'): ReadonlyMap<string, ClusterStateView>
 }
 
 /** The partitions of the target node in the newest view of an admin node. If there is none, the evaluation ends. */
-export const partitionsOfWorker = ({ target, options, available, unknown, notApplicable }: WorkerContext) => {
+export const partitionsOfWorkerNode = ({
+  target,
+  options,
+  available,
+  unknown,
+  notApplicable,
+}: WorkerNodeContext) => {
   const view = newestView(available('views'), options.maxAgeMs)
   if (view === undefined) return unknown('no admin node has a fresh view of the partitions')
   const worker = view.nodes.find(({ id }) => nodeKey(id) === target.id)

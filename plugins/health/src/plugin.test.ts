@@ -4,7 +4,7 @@ import { pluginTester } from '@restate-preflight/testkit/vitest'
 import { withRegistration, withReplica } from '../test/broken-clusters.ts'
 import { daysAgo, withOldSegment } from '../test/old-segment.ts'
 import { recordedCluster } from '../test/recorded.ts'
-import { withSnapshots } from '../test/snapshots.ts'
+import { withPartitionSnapshots } from '../test/partition-snapshots.ts'
 import plugin from './plugin.ts'
 
 const certificate = { validFrom: '2025-01-01T00:00:00.000Z', validTo: '2035-01-01T00:00:00.000Z' }
@@ -16,7 +16,7 @@ const withTls = clusterBuilder()
   .change(facts.advertised, (contact) => ({ ...contact, address, certificate }), 'N1')
   .build()
 
-const withSchedule = withSnapshots(
+const withSchedule = withPartitionSnapshots(
   clusterBuilder(),
   { 'worker.snapshots.snapshot-interval': '1h' },
   { leader: { archivedLsn: '40' } },

@@ -1,11 +1,11 @@
 import { facts } from '@restate-preflight/core'
 import type { Segment } from '@restate-preflight/core/model'
 import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
-import { withSnapshots } from './snapshots.ts'
+import { withPartitionSnapshots } from './partition-snapshots.ts'
 
 /** Log 1 has a second segment since LSN 31, which was started at this time (null: Restate did not store it). The latest snapshot ends at `archivedLsn`. */
 export const withOldSegment = (createdAt: string | null, archivedLsn: string): ClusterBuilder =>
-  withSnapshots(clusterBuilder(), {}, { leader: { archivedLsn } }).change(facts.logs, (logs) => ({
+  withPartitionSnapshots(clusterBuilder(), {}, { leader: { archivedLsn } }).change(facts.logs, (logs) => ({
     ...logs,
     logs: logs.logs.map((log) => {
       const [first] = log.chain

@@ -4,7 +4,7 @@
  */
 
 import { isDrained } from '../what-if/holdings.ts'
-import { findAllSnapshotsAhead } from '../cluster/snapshots-ahead.ts'
+import { findAllPartitionSnapshotsAhead } from '../cluster/partition-snapshots-ahead.ts'
 import { isDown } from '../facts/silence.ts'
 import { derived } from '../facts/derived.ts'
 import { facts } from '../facts/facts.ts'
@@ -71,8 +71,8 @@ const findPrerequisite = (
   const movesCopies = changes.some((one) =>
     ['replication', 'placement', 'membership', 'unknown'].includes(one),
   )
-  if ((movesCopies || changes.includes('logs')) && findAllSnapshotsAhead(snapshot).size > 0)
-    return replaceSnapshots
+  if ((movesCopies || changes.includes('logs')) && findAllPartitionSnapshotsAhead(snapshot).size > 0)
+    return replacePartitionSnapshots
   const bringBack = movesCopies ? askForMissingNodes(snapshot, leaving) : null
   return bringBack && (insteadOfStart ?? bringBack)
 }
@@ -108,7 +108,7 @@ const letsNodeStart = (step: ActionText, snapshot: Snapshot): boolean => {
 }
 
 /** New replicas start from such a snapshot and break. Restate also discards new snapshots, so a trim would lose records. */
-const replaceSnapshots: ActionDraft = {
+const replacePartitionSnapshots: ActionDraft = {
   text: 'Do not trim logs, move replicas, or add or remove nodes yet, because the latest snapshots are ahead of their logs. Solve that first:',
   command: preflight('explain', 'recover'),
 }

@@ -106,7 +106,7 @@ export const canPlaceReplicas = (
 ): boolean => {
   const property = replication ?? { node: 1 }
   const nodes = nodesConfiguration.nodes
-    .filter((node) => isActiveWorker(node) && up.has(node.id) && isLocated(node, property))
+    .filter((node) => isActiveWorkerNode(node) && up.has(node.id) && isLocated(node, property))
     .map((node) => ({ ...node, storageState: 'read-write' as const }))
   const nodeset = nodes.map(({ id }) => id)
   return writeQuorum({
@@ -118,7 +118,7 @@ export const canPlaceReplicas = (
 }
 
 /** Whether Restate places partitions on a node. A node that lost the role keeps its worker state. Source: `worker_candidate_filter`. */
-export const isActiveWorker = ({ roles, workerState }: RegisteredNode): boolean =>
+export const isActiveWorkerNode = ({ roles, workerState }: RegisteredNode): boolean =>
   roles.includes('worker') && workerState === 'active'
 
 interface EffectiveMember {

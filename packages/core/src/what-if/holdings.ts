@@ -1,6 +1,6 @@
 import { isMetadataMember, type Loglet, type RegisteredNode } from '../model/index.ts'
 import type { ClusterParts } from './parts-of.ts'
-import { isActiveWorker } from '../cluster/quorum.ts'
+import { isActiveWorkerNode } from '../cluster/quorum.ts'
 
 /** What some nodes have, or can still get. */
 export interface Holdings {
@@ -38,7 +38,7 @@ export const findHoldings = (
     older: listIds(stored.filter((log) => !written.includes(log))),
     onOneNode: listIds(logs.filter(({ chain }) => chain.some(({ loglet }) => isOnOneNode(loglet)))),
     voting: own.filter((node) => members.includes(String(node.id)) || isMetadataMember(node)),
-    active: own.filter(isActiveWorker),
+    active: own.filter(isActiveWorkerNode),
     writable: own.filter(({ storageState }) => storageState === 'read-write'),
   }
 }

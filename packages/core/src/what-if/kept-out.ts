@@ -40,7 +40,7 @@ export const admitLogServers = (nodes: readonly RegisteredNode[], nameOf: NameOf
 }
 
 /** The steps that undo what keeps workers from getting replicas of these partitions. */
-export const admitWorkers = (
+export const admitWorkerNodes = (
   { configuration, epochs, nameOf }: ClusterParts,
   partitions: readonly string[],
 ): readonly Action[] => {

@@ -3,15 +3,15 @@ import { logWithId } from '../facts/derived.ts'
 import { freshness, freshViews } from '../cluster/fresh-views.ts'
 import { leadersOf } from '../cluster/leaders.ts'
 import type { Json } from '../model/index.ts'
-import { canPlaceReplicas, isActiveWorker, sealMajority } from '../cluster/quorum.ts'
+import { canPlaceReplicas, isActiveWorkerNode, sealMajority } from '../cluster/quorum.ts'
 import { isRecord } from '../words/unknown-values.ts'
 import type { Component, Failure, NodeSet, Readiness } from './component.ts'
 import type { ClusterParts } from './parts-of.ts'
 import { nodesInRole } from './readiness.ts'
 import { lastLsnOf, replicaReadiness } from './replicas.ts'
 import { segmentsToReplay, type StoredSegment } from './replay.ts'
-import { needsRepository, usableSnapshotLsn } from './snapshots.ts'
-import { findSnapshotsAhead } from '../cluster/snapshots-ahead.ts'
+import { needsRepository, usablePartitionSnapshotLsn } from './partition-snapshots.ts'
+import { findSnapshotsAhead } from '../cluster/partition-snapshots-ahead.ts'
 
 /**
  * Partitions with replicas on the same nodes. A partition works as long as one replica that has applied its log is left. Without one, it can
@@ -32,7 +32,7 @@ export const partitionComponents = (parts: ClusterParts): readonly Component[] =
   )
   // Restate selects among these by hashes, and does not know which of them can get the data.
   const candidates = parts.configuration.nodes
-    .filter((node) => isActiveWorker(node) && workers.get(node.id) !== 'down')
+    .filter((node) => isActiveWorkerNode(node) && workers.get(node.id) !== 'down')
     .map(({ id }) => id)
   const seen = { ...parts, views, workers }
   const ahead = new Set([...views.values()].flatMap((view) => [...findSnapshotsAhead(view, parts)]))
@@ -49,7 +49,7 @@ export const partitionComponents = (parts: ClusterParts): readonly Component[] =
     // Waiting until another replica has caught up is better than starting a new one.
     const isCatchingUp = states.includes('ready') && states.includes('arriving')
     const others = candidates.filter((node) => !nodes.has(node))
-    const archivedLsn = usableSnapshotLsn(id, others, seen)
+    const archivedLsn = usablePartitionSnapshotLsn(id, others, seen)
     // A new replica starts from the latest snapshot even if the log is complete, and breaks if that is ahead of the log.
     const isBlocked =
       (ahead.has(id) || parts.isRepositoryDown === true) &&

@@ -2,14 +2,14 @@ import { preflight, restatectl } from '../steps/command.ts'
 import { type Action, toAction } from '../steps/action.ts'
 import { logWithId } from '../facts/derived.ts'
 import type { RegisteredNode, ReplicationProperty } from '../model/index.ts'
-import { canStoreLogs, isActiveWorker } from '../cluster/quorum.ts'
+import { canStoreLogs, isActiveWorkerNode } from '../cluster/quorum.ts'
 import { nodeKey } from '../snapshot/snapshot.ts'
 import { agree, list } from '../words/words.ts'
-import { admitLogServers, admitWorkers, isLeaving } from './kept-out.ts'
+import { admitLogServers, admitWorkerNodes, isLeaving } from './kept-out.ts'
 import { segmentAfter } from './next-segment.ts'
 import type { ClusterParts } from './parts-of.ts'
 import { reconfigureLogs } from './reconfigure-logs.ts'
-import { areCopied, destinationOf } from './snapshots.ts'
+import { areCopied, destinationOf } from './partition-snapshots.ts'
 import type { Loss } from './without.ts'
 
 /** What to change so that a single node no longer causes this loss. */
@@ -23,7 +23,7 @@ export const remediesFor = (
     case 'too-few-log-servers':
       return widenSegments(parts, ids) ?? moreCopies(parts, [])
     case 'no-replica':
-      return [...shareSnapshots(parts), ...moreCopies(parts, admitWorkers(parts, ids))]
+      return [...sharePartitionSnapshots(parts), ...moreCopies(parts, admitWorkerNodes(parts, ids))]
     case 'log-on-one-node':
       return [replicateLogs]
     case 'election-frozen':
@@ -69,9 +69,9 @@ const addMembers = ({ configuration }: ClusterParts): readonly Action[] => {
 }
 
 /** A worker gets a copy of a partition with a trimmed log only from the repository that has its snapshot. */
-const shareSnapshots = (parts: ClusterParts): readonly Action[] => {
+const sharePartitionSnapshots = (parts: ClusterParts): readonly Action[] => {
   const destinations = parts.configuration.nodes
-    .filter(isActiveWorker)
+    .filter(isActiveWorkerNode)
     .map(({ id }) => destinationOf(parts, id))
     .filter((destination) => destination !== undefined)
   return new Set(destinations).size < 2 || areCopied(parts)
@@ -148,7 +148,7 @@ const addCopies = ({
   // Null is the deprecated replication to all nodes.
   const ofPartitions = replication !== null && copiesIn(replication) < 2
   if (!ofLogs && !ofPartitions) return null
-  const lacksWorkers = ofPartitions && configuration.nodes.filter(isActiveWorker).length < 2
+  const lacksWorkers = ofPartitions && configuration.nodes.filter(isActiveWorkerNode).length < 2
   if (lacksWorkers || !canStoreLogs(configuration, { node: 3 })) {
     return {
       text: 'Run at least three nodes with the roles `log-server` and `worker`. Then run this command again to get the next step.',

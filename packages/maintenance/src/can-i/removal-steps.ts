@@ -30,8 +30,8 @@ export const listStepsToEmpty = (situation: KnownSituation): readonly ActionDraf
   const trims = hasRecords(parts, question.nodes)
   const steps = [...listStepsToHandOver(situation)]
   // A snapshot needs a leader, and a node that is down can block its log. Restate moves the replicas of such a node without being asked.
-  if (trims && (partitions.length > 0 || mayHideSnapshots(parts)))
-    steps.splice(situation.areDown ? steps.length : 0, 0, takeSnapshots)
+  if (trims && (partitions.length > 0 || mayHidePartitionSnapshots(parts)))
+    steps.splice(situation.areDown ? steps.length : 0, 0, takePartitionSnapshots)
   if (onOneNode.length > 0)
     steps.push({
       text: 'See how to replicate the logs:',
@@ -50,10 +50,12 @@ export const listStepsToEmpty = (situation: KnownSituation): readonly ActionDraf
   if (trims) steps.push(...listStepsToTrim(situation))
   const same = ['can-i', 'remove', ...[...question.nodes].map(nodeKey)]
   // If something else has to be solved first, the answer says that instead.
-  const mayBegin = keepSafeSteps(steps, snapshot, { leaving: question.nodes }).includes(takeSnapshots)
-  if (mayBegin && mayHideSnapshots(parts))
+  const mayBegin = keepSafeSteps(steps, snapshot, { leaving: question.nodes }).includes(
+    takePartitionSnapshots,
+  )
+  if (mayBegin && mayHidePartitionSnapshots(parts))
     return [
-      ...steps.slice(0, steps.indexOf(takeSnapshots) + 1),
+      ...steps.slice(0, steps.indexOf(takePartitionSnapshots) + 1),
       { text: 'Then ask again for the remaining steps:', command: preflight(...same) },
     ]
   const text = 'Then ask again. If something is left, this shows the next step:'
@@ -61,7 +63,7 @@ export const listStepsToEmpty = (situation: KnownSituation): readonly ActionDraf
 }
 
 /** After a restore, the latest snapshot can have a state that the restore has undone. */
-const takeSnapshots: ActionDraft = {
+const takePartitionSnapshots: ActionDraft = {
   text: 'Take snapshots, so that new replicas start from the current state:',
   command: restatectl('snapshots', 'create'),
 }
@@ -165,7 +167,7 @@ const lacksWriteQuorum = ({ loglet }: Segment, parts: ClusterParts, down: Readon
 }
 
 /** Without a schedule, a leader only looks into the repository when it takes a snapshot. Until then, one that is ahead of its log is hidden. */
-const mayHideSnapshots = (parts: ClusterParts): boolean => {
+const mayHidePartitionSnapshots = (parts: ClusterParts): boolean => {
   if (parts.configuration.nodes.every(({ id }) => destinationOf(parts, id) == null)) return false
   const nodes = [...parts.views.values()].flatMap((view) => view.nodes)
   const replicas = nodes.flatMap((node) => (node.state === 'alive' ? node.partitions : []))

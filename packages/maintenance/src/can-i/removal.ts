@@ -18,7 +18,7 @@ import {
   destinationOf,
   findDownNodes,
   findHoldings,
-  isActiveWorker,
+  isActiveWorkerNode,
   isDown,
   spareLogServer,
   toAction,
@@ -69,7 +69,7 @@ export const tooFewNodesLeft = ({
 }
 
 /** Without snapshots, Restate keeps the old records on the nodes that leave. Old versions do not report their settings. */
-export const snapshotsMissing = (situation: KnownSituation): RuleAnswer | null => {
+export const partitionSnapshotsMissing = (situation: KnownSituation): RuleAnswer | null => {
   const { parts, question } = situation
   const { step, nodes } = question
   if (step !== 'remove' || !hasRecords(parts, nodes)) return null
@@ -202,13 +202,13 @@ const shortagesWithout = (
     })
   if (
     table.replication !== null &&
-    own.some(isActiveWorker) &&
+    own.some(isActiveWorkerNode) &&
     !canPlaceReplicas(others, table.replication, { has: () => true })
   )
     shortages.push({
       subject: 'partition',
       replication: table.replication,
-      nodes: others.nodes.filter(isActiveWorker).length,
+      nodes: others.nodes.filter(isActiveWorkerNode).length,
     })
   return shortages
 }

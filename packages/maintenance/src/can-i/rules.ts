@@ -16,7 +16,7 @@ import { type RuleAnswer, noDetails, stepToAccept } from '../question/question.t
 import { largestOutOfReach, nodeHidden, nodeOutOfReach } from './reach.ts'
 import * as removal from './removal.ts'
 import type { KnownSituation, NodeSituation } from '../question/situation.ts'
-import { judgeSnapshotsAhead } from './snapshots-ahead.ts'
+import { judgePartitionSnapshotsAhead } from './snapshots-ahead.ts'
 import * as steadiness from './steadiness.ts'
 import * as stopping from './stopping.ts'
 import { judgeDelayedSends, judgeUnreadSends } from '../upgrade/delayed-sends.ts'
@@ -170,8 +170,8 @@ export const rules: readonly NodeRule<NodeSituation>[] = [
     ]),
     // Before the steps of a removal, which would begin what the check forbids.
     { name: 'custom-check', judge: customCheckRefuses },
-    { name: 'snapshots-ahead', judge: judgeSnapshotsAhead },
-    { name: 'snapshots-missing', judge: removal.snapshotsMissing },
+    { name: 'snapshots-ahead', judge: judgePartitionSnapshotsAhead },
+    { name: 'snapshots-missing', judge: removal.partitionSnapshotsMissing },
     { name: 'node-still-used', judge: removal.nodeStillUsed },
     { name: 'replicas-unread', judge: removal.replicasUnread },
     { name: 'check-without-result', judge: judgeGaps },

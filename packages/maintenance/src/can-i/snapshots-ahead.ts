@@ -1,21 +1,29 @@
 import { agree, counted, facts, preflight, restatectl, valueOf } from '@restate-preflight/core'
-import { findAllSnapshotsAhead, findDownNodes, isActiveWorker, toAction } from '@restate-preflight/core/host'
+import {
+  findAllPartitionSnapshotsAhead,
+  findDownNodes,
+  isActiveWorkerNode,
+  toAction,
+} from '@restate-preflight/core/host'
 import { freezeReason } from '@restate-preflight/core/model'
 import { type RuleAnswer, noDetails } from '../question/question.ts'
 import type { KnownSituation } from '../question/situation.ts'
 import { viewPauseMs } from './steadiness.ts'
 
 /** Restate replaces the replicas of a node that is away, and a new replica breaks if it starts from a snapshot that is ahead of its log. */
-export const judgeSnapshotsAhead = (situation: KnownSituation): RuleAnswer | null => {
+export const judgePartitionSnapshotsAhead = (situation: KnownSituation): RuleAnswer | null => {
   const { snapshot, earlier, parts, question, areDown } = situation
   // Without the log servers, each new snapshot of a busy partition seems to be ahead.
   if (question.step === 'remove' || areDown || valueOf(snapshot, facts.logletTails) === undefined) return null
-  const moving = [...findAllSnapshotsAhead(snapshot)].filter((partition) => wouldMove(partition, situation))
+  const moving = [...findAllPartitionSnapshotsAhead(snapshot)].filter((partition) =>
+    wouldMove(partition, situation),
+  )
   if (moving.length === 0) return null
   const previous = earlier?.at(-1)
   const isConfirmed =
     earlier === null ||
-    (previous !== undefined && !findAllSnapshotsAhead(previous.snapshot).isDisjointFrom(new Set(moving)))
+    (previous !== undefined &&
+      !findAllPartitionSnapshotsAhead(previous.snapshot).isDisjointFrom(new Set(moving)))
   const all = `0-${Math.max(...parts.table.partitions.map(({ id }) => id))}`
   return {
     ...noDetails,
@@ -43,7 +51,7 @@ const wouldMove = (partition: number, { parts, snapshot, question }: KnownSituat
   const { replicaSet } = epoch.current
   const away = question.nodes.union(findDownNodes(snapshot))
   const hasSpare = parts.configuration.nodes.some(
-    (node) => isActiveWorker(node) && !away.has(node.id) && !replicaSet.includes(node.id),
+    (node) => isActiveWorkerNode(node) && !away.has(node.id) && !replicaSet.includes(node.id),
   )
   return hasSpare && replicaSet.some((id) => question.nodes.has(id))
 }

@@ -98,7 +98,7 @@ const refuseIf = (isBroken: boolean, id: string, advice: string): Refusals => (i
 const hasRole = ({ list }: Start, role: string): boolean => list('roles').includes(role)
 const store = ({ value }: Start): string => value('metadata-client.type') ?? 'replicated'
 
-const snapshots: Rule = (start) => {
+const partitionSnapshots: Rule = (start) => {
   const id = 'worker.snapshots.destination'
   const destination = start.value(id)
   if (destination === undefined)
@@ -246,4 +246,4 @@ const ports: Rule = (start) => {
   )
 }
 
-const rules: readonly Rule[] = [snapshots, metadata, raft, tls, tracing, logFilter, ports]
+const rules: readonly Rule[] = [partitionSnapshots, metadata, raft, tls, tracing, logFilter, ports]

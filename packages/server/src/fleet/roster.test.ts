@@ -4,7 +4,7 @@ import type { Task } from '../task.ts'
 import { clustersIn, findFleetMaxAge, profilesIn, listFleetReceivers } from './outline.ts'
 import { isAbandoned, queuesFor } from './queues.ts'
 import { afterLeaving, configurationOf, rankFleetMembers, withPresence } from './roster.ts'
-import { differenceAmong, workersOf, wrongClocksAmong } from './workers.ts'
+import { differenceAmong, listServeWorkers, wrongClocksAmong } from './workers.ts'
 
 interface Worker {
   readonly id: string
@@ -79,7 +79,7 @@ describe('during an update', () => {
   })
 
   it('the worker that differs is named', () => {
-    expect(differenceAmong(workersOf(duringUpdate().members()))).toContain(
+    expect(differenceAmong(listServeWorkers(duringUpdate().members()))).toContain(
       'The configuration of old differs from the newer one of newer,',
     )
   })
@@ -124,7 +124,7 @@ it.each([
   if (hasStopped) fleet.stop(newer)
   fleet.run(seconds, old)
   expect(fleet.queues(old)).toEqual({ same: 'check', changed: 'check', removed: 'check' })
-  expect(differenceAmong(workersOf(fleet.members()))).toBeNull()
+  expect(differenceAmong(listServeWorkers(fleet.members()))).toBeNull()
   // It may only be restarting.
   expect(profilesIn(fleet.outlines(), 'added')).toEqual(['newer'])
   fleet.run(120, old)
@@ -137,9 +137,9 @@ it.each([
 it('names the workers whose clock is wrong', () => {
   const fleet = database()
   fleet.run(2, { id: 'a', tasks: [], clockAheadMs: 900 })
-  expect(wrongClocksAmong(workersOf(fleet.members()))).toBeNull()
+  expect(wrongClocksAmong(listServeWorkers(fleet.members()))).toBeNull()
   fleet.run(2, { id: 'b', tasks: [], clockAheadMs: -240_000 })
-  expect(wrongClocksAmong(workersOf(fleet.members()))).toMatch(
+  expect(wrongClocksAmong(listServeWorkers(fleet.members()))).toMatch(
     /^The clock of b is 4 min behind the database\./u,
   )
 })

@@ -15,14 +15,14 @@ export interface Presence {
 }
 
 /** An outline with the tasks that it leads to. */
-export interface WorkerConfiguration extends Outline {
+export interface ServeWorkerConfiguration extends Outline {
   readonly id: string
   readonly tasks: readonly Pick<Task, 'key' | 'label' | 'variant'>[]
 }
 
 /** A worker of a database, or one that has left a short time ago. */
 export interface FleetMember extends Presence {
-  readonly configuration: WorkerConfiguration
+  readonly configuration: ServeWorkerConfiguration
   /** The same for all workers with its configuration, and higher if that has reached the database later. */
   readonly rank: number
   /** Whether it runs tasks. */
@@ -38,7 +38,7 @@ interface Roster extends FleetParts {
     readonly lastRank: number
     readonly entries: readonly Entry[]
   }
-  readonly configurations: readonly WorkerConfiguration[]
+  readonly configurations: readonly ServeWorkerConfiguration[]
 }
 
 interface Entry extends Presence {
@@ -55,7 +55,7 @@ const rememberedMs = 120_000
 /** A longer time without any report is an outage of the database, or a step of its clock. It says nothing about a worker. */
 const maxStepMs = 5_000
 
-export const configurationOf = (outline: Outline, all: readonly Task[]): WorkerConfiguration => {
+export const configurationOf = (outline: Outline, all: readonly Task[]): ServeWorkerConfiguration => {
   const tasks = all.map(({ key, label, variant, ...rhythm }) => ({
     key,
     label,
@@ -68,7 +68,7 @@ export const configurationOf = (outline: Outline, all: readonly Task[]): WorkerC
 export const withPresence = (
   stored: FleetParts,
   presence: Presence,
-  configuration: WorkerConfiguration,
+  configuration: ServeWorkerConfiguration,
   now: number,
 ): Roster => {
   const { workers, configurations } = rosterIn(stored)

@@ -10,7 +10,7 @@ import { afterLeaving, configurationOf, type FleetMember, rankFleetMembers, with
 import type { SchedulerHost } from './scheduler-host.ts'
 import { firstDelayMs, nextTurnAt, resumedDelayMs } from './turns.ts'
 
-export interface Worker {
+export interface ServeWorker {
   /** The PostgreSQL database of the history. */
   readonly url: string
   /** This process runs the tasks with one of these labels, and those without a label. */
@@ -27,7 +27,7 @@ const handoverMs = pollMs + 1_000
 const maxLoadingMs = 250
 
 /** Shares the tasks with all processes that use the same database, and follows their results. While it is not available, no task runs. */
-export const sharedScheduler = ({ url, labels }: Worker, host: SchedulerHost): Scheduler => {
+export const sharedScheduler = ({ url, labels }: ServeWorker, host: SchedulerHost): Scheduler => {
   const { history, clock, name } = host
   const id = randomUUID()
   const stopping = new AbortController()

@@ -4,7 +4,7 @@ import { clockToleranceMs } from '../clock.ts'
 import type { FleetMember } from './roster.ts'
 
 /** A running worker, as `/api/workers` lists it. Fields are only added. */
-export interface WorkerSummary {
+export interface ServeWorkerSummary {
   /** Its host and port. */
   readonly name: string
   readonly labels: readonly string[]
@@ -17,7 +17,7 @@ export interface WorkerSummary {
 }
 
 /** The running workers, those with the newest configuration first. */
-export const workersOf = (members: readonly FleetMember[]): readonly WorkerSummary[] =>
+export const listServeWorkers = (members: readonly FleetMember[]): readonly ServeWorkerSummary[] =>
   members
     .filter(({ isActive }) => isActive)
     .map(({ name, labels, configuration, rank, clockAheadMs }) => ({
@@ -29,7 +29,7 @@ export const workersOf = (members: readonly FleetMember[]): readonly WorkerSumma
     }))
 
 /** Null if all workers have the same configuration. */
-export const differenceAmong = (workers: readonly WorkerSummary[]): string | null => {
+export const differenceAmong = (workers: readonly ServeWorkerSummary[]): string | null => {
   const names = (isNewest: boolean) =>
     list(workers.filter(({ newest }) => newest === isNewest).map(({ name }) => name))
   if (workers.every(({ newest }) => newest)) return null
@@ -37,7 +37,7 @@ export const differenceAmong = (workers: readonly WorkerSummary[]): string | nul
 }
 
 /** Null if all clocks agree with the database. */
-export const wrongClocksAmong = (workers: readonly WorkerSummary[]): string | null => {
+export const wrongClocksAmong = (workers: readonly ServeWorkerSummary[]): string | null => {
   const wrong = workers
     .map(({ name, clockAheadSeconds }) => ({ name, aheadMs: clockAheadSeconds * 1_000 }))
     .filter(({ aheadMs }) => Math.abs(aheadMs) > clockToleranceMs)

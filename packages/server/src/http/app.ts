@@ -1,7 +1,7 @@
 import { Hono } from 'hono'
 import { secureHeaders } from 'hono/secure-headers'
 import { streamSSE } from 'hono/streaming'
-import type { WorkerSummary } from '../fleet/workers.ts'
+import type { ServeWorkerSummary } from '../fleet/workers.ts'
 import type { LiveCluster } from '../live.ts'
 import { access } from './access.ts'
 import { dashboard, type DashboardInput } from './dashboard.ts'
@@ -12,7 +12,7 @@ export interface AppInput extends DashboardInput {
   readonly records: Records
   /** The records for the dashboard. */
   readonly pageRecords: Records
-  readonly workers: () => readonly WorkerSummary[]
+  readonly workers: () => readonly ServeWorkerSummary[]
   readonly metrics: () => Promise<string>
   /** False while the process cannot check clusters, because its database is down. */
   readonly canWork: () => boolean

@@ -1,14 +1,14 @@
 import { periodText } from '@restate-preflight/core/helpers'
 import type { ReplicaView } from '@restate-preflight/core/model'
 import { isLed } from '../../led-partitions.ts'
-import type { SnapshotSchedule } from '../../snapshot-schedule.ts'
+import type { PartitionSnapshotSchedule } from '../../partition-snapshot-schedule.ts'
 
 /** A new leader starts counting again, and at most four snapshots are taken at a time. */
 const tolerated = { intervals: 3, seconds: 300 }
 
 /** How far a worker is behind its schedule; null if it is not. `readAge` gives the median age of the snapshots that it knows. */
 export const findLag = (
-  { interval, records, retained, idleRecords }: SnapshotSchedule,
+  { interval, records, retained, idleRecords }: PartitionSnapshotSchedule,
   partitions: readonly ReplicaView[],
   readAge: () => number | null,
 ): { readonly text: string } | 'unclear' | null => {

@@ -3,7 +3,7 @@ import type { NodeSettings, ReplicaView } from '@restate-preflight/core/model'
 import { clusterBuilder, memberReads, type ClusterBuilder } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
 import { withIdent, withRegistration } from '../../../test/broken-clusters.ts'
-import { withSnapshots } from '../../../test/snapshots.ts'
+import { withPartitionSnapshots } from '../../../test/partition-snapshots.ts'
 import { snapshotsRecent } from './snapshots-recent.ts'
 
 const hourly: NodeSettings = { 'worker.snapshots.snapshot-interval': '1h' }
@@ -19,7 +19,7 @@ const withAge = (seconds: number | null, builder: ClusterBuilder): ClusterBuilde
 
 /** N1 leads partitions 0 to 3. Only partition 0 gets many records. */
 const oneBusyPartition = (settings: NodeSettings): ClusterBuilder =>
-  withSnapshots(clusterBuilder({ nodes: 1, partitions: 4 }), settings, archived('40')).change(
+  withPartitionSnapshots(clusterBuilder({ nodes: 1, partitions: 4 }), settings, archived('40')).change(
     facts.clusterState,
     (view) => ({
       ...view,
@@ -45,7 +45,7 @@ const withUploads = (...counts: readonly (readonly [number, number])[]): Cluster
     nodes: read.nodes.map((node) => ({ ...node, uploads: all[index] })),
   }))
   const settings = { ...hourly, 'worker.snapshots.num-retained': '2' }
-  return withAge(500_000, withSnapshots(clusterBuilder({ nodes: 1 }), settings, archived('40')))
+  return withAge(500_000, withPartitionSnapshots(clusterBuilder({ nodes: 1 }), settings, archived('40')))
     .change(facts.metrics, (metrics) => ({ ...metrics, uploads: all.at(-1)! }), 'N1')
     .set(facts.memberReads, reads)
 }
@@ -57,7 +57,11 @@ const failing = [
 const byDefault = (ageSeconds: number, lastAppliedLsn: string): ClusterBuilder =>
   withAge(
     ageSeconds,
-    withSnapshots(clusterBuilder({ nodes: 1, version: '1.8.2' }), {}, archived('40', lastAppliedLsn)),
+    withPartitionSnapshots(
+      clusterBuilder({ nodes: 1, version: '1.8.2' }),
+      {},
+      archived('40', lastAppliedLsn),
+    ),
   )
 
 checkTester(snapshotsRecent, {
@@ -77,33 +81,37 @@ checkTester(snapshotsRecent, {
     { name: 'workers without a snapshot destination', snapshot: clusterBuilder() },
     {
       name: 'recent snapshots',
-      snapshot: withAge(4_000, withSnapshots(clusterBuilder(), hourly, archived('40'))),
+      snapshot: withAge(4_000, withPartitionSnapshots(clusterBuilder(), hourly, archived('40'))),
     },
     {
       name: 'a repository without snapshots until the first one is due',
-      snapshot: withAge(3_500, withSnapshots(clusterBuilder(), hourly, archived('0'))),
+      snapshot: withAge(3_500, withPartitionSnapshots(clusterBuilder(), hourly, archived('0'))),
     },
     {
       name: 'a leader that cannot read the repository, which is another finding',
-      snapshot: withAge(500_000, withSnapshots(clusterBuilder(), hourly, archived(null))),
+      snapshot: withAge(500_000, withPartitionSnapshots(clusterBuilder(), hourly, archived(null))),
     },
     {
       name: 'old snapshots of partitions without new records',
       snapshot: withAge(
         500_000,
-        withSnapshots(clusterBuilder(), { ...hourly, ...everyThousand }, archived('40')),
+        withPartitionSnapshots(clusterBuilder(), { ...hourly, ...everyThousand }, archived('40')),
       ),
     },
     {
       name: 'an old snapshot of idle partitions, because Restate does not store an equal one again',
       snapshot: withAge(
         500_000,
-        withSnapshots(clusterBuilder(), { ...hourly, 'worker.durability-mode': 'none' }, archived('40')),
+        withPartitionSnapshots(
+          clusterBuilder(),
+          { ...hourly, 'worker.durability-mode': 'none' },
+          archived('40'),
+        ),
       ),
     },
     {
       name: 'as many retained snapshots as configured',
-      snapshot: withSnapshots(
+      snapshot: withPartitionSnapshots(
         clusterBuilder(),
         { ...everyThousand, 'worker.snapshots.num-retained': '5' },
         archived('1000', '7500'),
@@ -113,7 +121,7 @@ checkTester(snapshotsRecent, {
       name: 'busy partitions that get many records until their next snapshot is ready',
       snapshot: withAge(
         8,
-        withSnapshots(clusterBuilder({ partitions: 1 }), everyThousand, archived('1000', '14000')),
+        withPartitionSnapshots(clusterBuilder({ partitions: 1 }), everyThousand, archived('1000', '14000')),
       ),
     },
   ],
@@ -136,7 +144,7 @@ checkTester(snapshotsRecent, {
     },
     {
       name: 'snapshots that are much older than the interval',
-      snapshot: withAge(18_000, withSnapshots(clusterBuilder(), hourly, archived('40'))),
+      snapshot: withAge(18_000, withPartitionSnapshots(clusterBuilder(), hourly, archived('40'))),
       findings: [
         {
           message: 'overdue',
@@ -149,7 +157,11 @@ checkTester(snapshotsRecent, {
       name: 'a first snapshot that is never uploaded',
       snapshot: withAge(
         350_000,
-        withSnapshots(clusterBuilder(), { 'worker.snapshots.snapshot-interval': '1d' }, archived('0')),
+        withPartitionSnapshots(
+          clusterBuilder(),
+          { 'worker.snapshots.snapshot-interval': '1d' },
+          archived('0'),
+        ),
       ),
       findings: [
         {
@@ -163,7 +175,7 @@ checkTester(snapshotsRecent, {
       name: 'old snapshots of partitions with many new records, if both are required',
       snapshot: withAge(
         18_000,
-        withSnapshots(
+        withPartitionSnapshots(
           clusterBuilder({ partitions: 1 }),
           { ...hourly, ...everyThousand },
           archived('1000', '5000'),
@@ -179,7 +191,11 @@ checkTester(snapshotsRecent, {
     },
     {
       name: 'many more records than a snapshot is due for',
-      snapshot: withSnapshots(clusterBuilder({ partitions: 1 }), everyThousand, archived('1000', '5000')),
+      snapshot: withPartitionSnapshots(
+        clusterBuilder({ partitions: 1 }),
+        everyThousand,
+        archived('1000', '5000'),
+      ),
       findings: [
         {
           message: 'overdue',
@@ -192,12 +208,16 @@ checkTester(snapshotsRecent, {
   unknown: [
     {
       name: 'settings that could not be read',
-      snapshot: withSnapshots(clusterBuilder(), hourly, archived('40')).lose(facts.settings, 'N1', 'RP3002'),
+      snapshot: withPartitionSnapshots(clusterBuilder(), hourly, archived('40')).lose(
+        facts.settings,
+        'N1',
+        'RP3002',
+      ),
       targets: ['N1'],
     },
     {
       name: 'an interval in an unknown unit',
-      snapshot: withSnapshots(
+      snapshot: withPartitionSnapshots(
         clusterBuilder({ nodes: 1 }),
         { 'worker.snapshots.snapshot-interval': '2 moons' },
         archived('40'),
@@ -206,7 +226,7 @@ checkTester(snapshotsRecent, {
     },
     {
       name: 'no fresh view of the partitions',
-      snapshot: withSnapshots(clusterBuilder({ nodes: 1 }), hourly, archived('40')).lose(
+      snapshot: withPartitionSnapshots(clusterBuilder({ nodes: 1 }), hourly, archived('40')).lose(
         facts.clusterState,
         'N1',
         'RP4004',
@@ -215,7 +235,11 @@ checkTester(snapshotsRecent, {
     },
     {
       name: 'metrics that could not be read',
-      snapshot: withSnapshots(clusterBuilder(), hourly, archived('40')).lose(facts.metrics, 'N1', 'RP3002'),
+      snapshot: withPartitionSnapshots(clusterBuilder(), hourly, archived('40')).lose(
+        facts.metrics,
+        'N1',
+        'RP3002',
+      ),
       targets: ['N1'],
     },
   ],
@@ -225,7 +249,7 @@ checkTester(snapshotsRecent, {
       targets: ['N1', 'N2', 'N3'],
       snapshot: withAge(
         500_000,
-        withSnapshots(
+        withPartitionSnapshots(
           clusterBuilder(),
           { ...hourly, 'worker.snapshots.num-retained': '2' },
           archived('4000', '5000'),
@@ -247,7 +271,7 @@ checkTester(snapshotsRecent, {
       targets: ['N1', 'N2', 'N3'],
       snapshot: withAge(
         18_000,
-        withSnapshots(
+        withPartitionSnapshots(
           clusterBuilder(),
           { ...hourly, ...everyThousand, 'worker.snapshots.num-retained': '2' },
           archived('1000', '9000'),
@@ -259,7 +283,7 @@ checkTester(snapshotsRecent, {
       targets: ['N1', 'N2', 'N3'],
       snapshot: withAge(
         500_000,
-        withSnapshots(clusterBuilder({ partitions: 3 }), hourly, {
+        withPartitionSnapshots(clusterBuilder({ partitions: 3 }), hourly, {
           ...archived('40'),
           follower: { archivedLsn: '9' },
         }),
@@ -267,12 +291,12 @@ checkTester(snapshotsRecent, {
     },
     {
       name: 'a worker that takes snapshots only on request',
-      snapshot: withSnapshots(clusterBuilder({ nodes: 1 }), {}, archived('40')),
+      snapshot: withPartitionSnapshots(clusterBuilder({ nodes: 1 }), {}, archived('40')),
       targets: ['N1'],
     },
     {
       name: 'a node that is not a worker',
-      snapshot: withIdent(withSnapshots(clusterBuilder(), everyThousand, archived('40')), 'N2', {
+      snapshot: withIdent(withPartitionSnapshots(clusterBuilder(), everyThousand, archived('40')), 'N2', {
         roles: ['admin'],
       }),
       targets: ['N2'],

@@ -1,8 +1,8 @@
 import { defineCheck, facts, freshness, restatectl } from '@restate-preflight/core'
 import { failedUploadsOf, hasAbility } from '@restate-preflight/core/helpers'
-import { partitionsOfWorker } from '../../led-partitions.ts'
+import { partitionsOfWorkerNode } from '../../led-partitions.ts'
 import { answeredValue } from '../../silence.ts'
-import { findSnapshotSchedule } from '../../snapshot-schedule.ts'
+import { findPartitionSnapshotSchedule } from '../../partition-snapshot-schedule.ts'
 import { findLag } from './lag.ts'
 
 /** Separate from `snapshots-taken`, because the uploads and the age of snapshots are only in the metrics, which are large. */
@@ -62,13 +62,13 @@ export const snapshotsRecent = defineCheck({
     if (!hasAbility(version, 'snapshot-age')) return unlessCounted('the node has uploaded no snapshot')
     const { settings } = facts
     if ((settings['worker.snapshots.destination'] ?? null) === null) return
-    const schedule = findSnapshotSchedule(node, settings, facts.register)
+    const schedule = findPartitionSnapshotSchedule(node, settings, facts.register)
     if (schedule === null)
       return notApplicable('it takes no snapshots on its own: see health/snapshots-taken')
     if (schedule === undefined) return unknown(`the snapshot interval of ${nameOf(node)} cannot be read`)
     const lag = findLag(
       schedule,
-      partitionsOfWorker(context).partitions,
+      partitionsOfWorkerNode(context).partitions,
       () => facts.metrics.snapshotAgeSeconds ?? null,
     )
     if (lag === 'unclear') unlessCounted('the age of the snapshots does not show whether one is overdue')

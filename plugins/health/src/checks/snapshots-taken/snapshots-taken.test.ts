@@ -3,7 +3,7 @@ import type { NodeSettings, ReplicaView } from '@restate-preflight/core/model'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
 import { withIdent, withRegistration } from '../../../test/broken-clusters.ts'
-import { withSnapshots } from '../../../test/snapshots.ts'
+import { withPartitionSnapshots } from '../../../test/partition-snapshots.ts'
 import { snapshotsTaken } from './snapshots-taken.ts'
 
 const hourly: NodeSettings = { 'worker.snapshots.snapshot-interval': '1h' }
@@ -23,28 +23,28 @@ checkTester(snapshotsTaken, {
   passes: [
     {
       name: 'the default schedule of 1.8.2 before its first snapshot',
-      snapshot: withSnapshots(with182(), {}, archived('0')),
+      snapshot: withPartitionSnapshots(with182(), {}, archived('0')),
     },
     {
       name: 'snapshots that are manual on 1.8.2, if there are some',
-      snapshot: withSnapshots(with182(), manual, archived('40')),
+      snapshot: withPartitionSnapshots(with182(), manual, archived('40')),
     },
     {
       name: 'a leader that is still catching up with the latest snapshot',
-      snapshot: withSnapshots(clusterBuilder({ nodes: 1 }), hourly, {
+      snapshot: withPartitionSnapshots(clusterBuilder({ nodes: 1 }), hourly, {
         leader: { archivedLsn: '712', lastAppliedLsn: '162', replayStatus: 'catching-up' },
       }),
     },
     {
       name: 'a snapshot of the last record',
-      snapshot: withSnapshots(clusterBuilder(), hourly, {
+      snapshot: withPartitionSnapshots(clusterBuilder(), hourly, {
         leader: { archivedLsn: '712', lastAppliedLsn: '712' },
       }),
     },
     {
       // As on a busy real cluster: the log servers have 42 records, and the leader reports its progress only once a second.
       name: 'a snapshot that is newer than the last status of its leader',
-      snapshot: withSnapshots(clusterBuilder({ nodes: 1 }), hourly, {
+      snapshot: withPartitionSnapshots(clusterBuilder({ nodes: 1 }), hourly, {
         leader: { archivedLsn: '42', lastAppliedLsn: '28' },
       }),
     },
@@ -55,34 +55,34 @@ checkTester(snapshotsTaken, {
         .change(facts.settings, trimming, 'N1')
         .change(facts.settings, trimming, 'N2'),
     },
-    { name: 'snapshots', snapshot: withSnapshots(clusterBuilder(), hourly, archived('40')) },
+    { name: 'snapshots', snapshot: withPartitionSnapshots(clusterBuilder(), hourly, archived('40')) },
     {
       name: 'a repository without snapshots, as long as it can be read',
-      snapshot: withSnapshots(clusterBuilder(), hourly, archived('0')),
+      snapshot: withPartitionSnapshots(clusterBuilder(), hourly, archived('0')),
     },
     {
       name: 'snapshots that are only taken on request, if there are some',
-      snapshot: withSnapshots(clusterBuilder(), {}, archived('40')),
+      snapshot: withPartitionSnapshots(clusterBuilder(), {}, archived('40')),
     },
     {
       name: 'a worker that has just started and not read its latest snapshots yet',
-      snapshot: withSnapshots(clusterBuilder(), hourly, { ...archived(null), uptimeSeconds: 40 }),
+      snapshot: withPartitionSnapshots(clusterBuilder(), hourly, { ...archived(null), uptimeSeconds: 40 }),
     },
   ],
   finds: [
     {
       name: 'manual snapshots on 1.8.2, whose leaders do not read the repository',
-      snapshot: withSnapshots(with182(), manual, archived(null)),
+      snapshot: withPartitionSnapshots(with182(), manual, archived(null)),
       findings: [{ message: 'not-scheduled', targets: ['N1'], severity: 'info' }],
     },
     {
       name: 'a repository that cannot be read under the default schedule of 1.8.2',
-      snapshot: withSnapshots(with182(), {}, archived(null)),
+      snapshot: withPartitionSnapshots(with182(), {}, archived(null)),
       findings: [{ message: 'repository-unreadable', targets: ['N1'], severity: 'high' }],
     },
     {
       name: 'snapshots from after the backup that was restored',
-      snapshot: withSnapshots(clusterBuilder({ nodes: 1, partitions: 1 }), hourly, {
+      snapshot: withPartitionSnapshots(clusterBuilder({ nodes: 1, partitions: 1 }), hourly, {
         leader: { archivedLsn: '712', lastAppliedLsn: '162' },
       }),
       findings: [
@@ -96,7 +96,7 @@ checkTester(snapshotsTaken, {
     },
     {
       name: 'a snapshot with one record more than the log servers have',
-      snapshot: withSnapshots(clusterBuilder({ nodes: 1, partitions: 1 }), hourly, {
+      snapshot: withPartitionSnapshots(clusterBuilder({ nodes: 1, partitions: 1 }), hourly, {
         leader: { archivedLsn: '43', lastAppliedLsn: '28' },
       }),
       findings: [{ message: 'ahead-of-log', targets: ['N1'], severity: 'medium' }],
@@ -108,7 +108,11 @@ checkTester(snapshotsTaken, {
       ] as const
     ).map(([severity, uptimeSeconds]) => ({
       name: `no known snapshot ${uptimeSeconds} s after a start as ${severity}`,
-      snapshot: withSnapshots(clusterBuilder({ nodes: 1 }), {}, { ...archived(null), uptimeSeconds }),
+      snapshot: withPartitionSnapshots(
+        clusterBuilder({ nodes: 1 }),
+        {},
+        { ...archived(null), uptimeSeconds },
+      ),
       findings: [{ message: 'not-scheduled' as const, targets: ['N1'], severity }],
     })),
     {
@@ -123,7 +127,7 @@ checkTester(snapshotsTaken, {
     },
     {
       name: 'workers with a destination and no interval',
-      snapshot: withSnapshots(clusterBuilder(), {}, { ...archived(null), uptimeSeconds: 90_000 }),
+      snapshot: withPartitionSnapshots(clusterBuilder(), {}, { ...archived(null), uptimeSeconds: 90_000 }),
       findings: [
         { message: 'not-scheduled', targets: ['N1'], data: { node: 'N1', partitions: ['0', '3'] } },
         { message: 'not-scheduled', targets: ['N2'], data: { partitions: ['1'] } },
@@ -132,7 +136,7 @@ checkTester(snapshotsTaken, {
     },
     {
       name: 'a leader that cannot read the repository',
-      snapshot: withSnapshots(clusterBuilder({ partitions: 1 }), hourly, archived(null)),
+      snapshot: withPartitionSnapshots(clusterBuilder({ partitions: 1 }), hourly, archived(null)),
       findings: [
         {
           message: 'repository-unreadable',
@@ -146,12 +150,16 @@ checkTester(snapshotsTaken, {
   unknown: [
     {
       name: 'settings that could not be read',
-      snapshot: withSnapshots(clusterBuilder(), hourly, archived('40')).lose(facts.settings, 'N1', 'RP3002'),
+      snapshot: withPartitionSnapshots(clusterBuilder(), hourly, archived('40')).lose(
+        facts.settings,
+        'N1',
+        'RP3002',
+      ),
       targets: ['N1'],
     },
     {
       name: 'no fresh view of the partitions',
-      snapshot: withSnapshots(clusterBuilder({ nodes: 1 }), hourly, archived('40')).lose(
+      snapshot: withPartitionSnapshots(clusterBuilder({ nodes: 1 }), hourly, archived('40')).lose(
         facts.clusterState,
         'N1',
         'RP4004',
@@ -162,7 +170,9 @@ checkTester(snapshotsTaken, {
   skipped: [
     {
       name: 'a node that is not a worker',
-      snapshot: withIdent(withSnapshots(clusterBuilder(), {}, archived('40')), 'N2', { roles: ['admin'] }),
+      snapshot: withIdent(withPartitionSnapshots(clusterBuilder(), {}, archived('40')), 'N2', {
+        roles: ['admin'],
+      }),
       targets: ['N2'],
     },
     { name: 'a node that does not answer', snapshot: clusterBuilder().down('N3'), targets: ['N3'] },

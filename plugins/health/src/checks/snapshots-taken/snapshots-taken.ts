@@ -9,10 +9,10 @@ import {
 } from '@restate-preflight/core'
 import { findSnapshotsAhead, versionsWith } from '@restate-preflight/core/helpers'
 import type { ClusterStateView, ReplicaView } from '@restate-preflight/core/model'
-import { partitionsOfWorker } from '../../led-partitions.ts'
+import { partitionsOfWorkerNode } from '../../led-partitions.ts'
 import { answeredValue } from '../../silence.ts'
-import { mayHaveForgottenSnapshots } from '../../forgotten-snapshots.ts'
-import { findSnapshotSchedule } from '../../snapshot-schedule.ts'
+import { mayHaveForgottenPartitionSnapshots } from '../../forgotten-partition-snapshots.ts'
+import { findPartitionSnapshotSchedule } from '../../partition-snapshot-schedule.ts'
 
 export const snapshotsTaken = defineCheck({
   id: 'health/snapshots-taken',
@@ -115,7 +115,7 @@ export const snapshotsTaken = defineCheck({
         report('no-destination', { node }, { severity: 'info' })
       return
     }
-    const { view, led, uptimeSeconds } = partitionsOfWorker(context)
+    const { view, led, uptimeSeconds } = partitionsOfWorkerNode(context)
     const aheadIds = findSnapshotsAhead(view, {
       table: available('table').get(clusterSubject),
       logs: available('logs').get(clusterSubject),
@@ -130,11 +130,11 @@ export const snapshotsTaken = defineCheck({
       const ids = view.nodes.flatMap((one) => (one.state === 'alive' ? idsOf(one.partitions) : []))
       report('ahead-of-log', { partitions: idsOf(ahead), gaps, all: `0-${Math.max(...ids.map(Number))}` })
     }
-    if (findSnapshotSchedule(node, settings, facts.configuration) === null) {
-      const partitions = led.filter(({ partitionId }) => !hasSnapshot(view, partitionId))
+    if (findPartitionSnapshotSchedule(node, settings, facts.configuration) === null) {
+      const partitions = led.filter(({ partitionId }) => !hasPartitionSnapshot(view, partitionId))
       if (partitions.length === 0) return
       // A job may take snapshots with restatectl. Without a schedule, a leader does not look for those from before its start.
-      const mayExist = mayHaveForgottenSnapshots(facts.configuration, view, context.now)
+      const mayExist = mayHaveForgottenPartitionSnapshots(facts.configuration, view, context.now)
       return report(
         'not-scheduled',
         { node, partitions: idsOf(partitions) },
@@ -154,5 +154,5 @@ const idsOf = (replicas: readonly ReplicaView[]): readonly string[] =>
   replicas.map(({ partitionId }) => String(partitionId))
 
 /** Whether any replica knows a snapshot of the partition. With LSN 0, the leader has looked and found none. */
-const hasSnapshot = (view: ClusterStateView, partition: number): boolean =>
+const hasPartitionSnapshot = (view: ClusterStateView, partition: number): boolean =>
   replicasIn(view, partition).some(({ replica }) => BigInt(replica.archivedLsn ?? 0) > 0n)

@@ -4,7 +4,7 @@ import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
 import { expect, it } from 'vitest'
 import { withRegistration } from '../../../test/broken-clusters.ts'
-import { withSnapshots } from '../../../test/snapshots.ts'
+import { withPartitionSnapshots } from '../../../test/partition-snapshots.ts'
 import { trimmedLogsHaveSnapshots } from './trimmed-logs-have-snapshots.ts'
 
 /** A cluster in which the log of partition 0 was trimmed. */
@@ -18,11 +18,11 @@ checkTester(trimmedLogsHaveSnapshots, {
     { name: 'logs that were never trimmed', snapshot: clusterBuilder() },
     {
       name: 'a trimmed log with a snapshot',
-      snapshot: withSnapshots(trimmed(), hourly, { leader: { archivedLsn: '30' } }),
+      snapshot: withPartitionSnapshots(trimmed(), hourly, { leader: { archivedLsn: '30' } }),
     },
     {
       name: 'a snapshot that only the last leader knows',
-      snapshot: withSnapshots(trimmed(), hourly, { follower: { archivedLsn: '35' } }),
+      snapshot: withPartitionSnapshots(trimmed(), hourly, { follower: { archivedLsn: '35' } }),
     },
     { name: 'a single worker', snapshot: trimmed('30', clusterBuilder({ nodes: 1 })) },
     {
@@ -48,12 +48,12 @@ checkTester(trimmedLogsHaveSnapshots, {
     },
     {
       name: 'a trimmed log without a snapshot in the repository',
-      snapshot: withSnapshots(trimmed(), hourly, { leader: { archivedLsn: '0' } }),
+      snapshot: withPartitionSnapshots(trimmed(), hourly, { leader: { archivedLsn: '0' } }),
       findings: [{ message: 'no-snapshot', targets: ['0'] }],
     },
     {
       name: 'a leader that may only know an older snapshot since a failover',
-      snapshot: withSnapshots(trimmed(), hourly, { leader: { archivedLsn: '12' } }),
+      snapshot: withPartitionSnapshots(trimmed(), hourly, { leader: { archivedLsn: '12' } }),
       findings: [
         {
           message: 'snapshot-not-known',
@@ -67,7 +67,10 @@ checkTester(trimmedLogsHaveSnapshots, {
     },
     {
       name: 'a log that was trimmed further than its latest snapshot by hand, without a recent failover',
-      snapshot: withSnapshots(trimmed(), hourly, { leader: { archivedLsn: '12' }, uptimeSeconds: 90_000 }),
+      snapshot: withPartitionSnapshots(trimmed(), hourly, {
+        leader: { archivedLsn: '12' },
+        uptimeSeconds: 90_000,
+      }),
       findings: [
         {
           message: 'no-snapshot',
@@ -81,7 +84,7 @@ checkTester(trimmedLogsHaveSnapshots, {
     },
     {
       name: 'a log that was trimmed further than its latest snapshot, which this mode allows',
-      snapshot: withSnapshots(
+      snapshot: withPartitionSnapshots(
         trimmed(),
         { ...hourly, 'worker.durability-mode': 'replica-set-only' },
         { leader: { archivedLsn: '12' } },
@@ -103,7 +106,7 @@ checkTester(trimmedLogsHaveSnapshots, {
     },
     {
       name: 'an older snapshot if one worker trims without snapshots',
-      snapshot: withSnapshots(trimmed(), hourly, { leader: { archivedLsn: '12' } }).change(
+      snapshot: withPartitionSnapshots(trimmed(), hourly, { leader: { archivedLsn: '12' } }).change(
         facts.settings,
         (own) => ({ ...own, 'worker.durability-mode': 'replica-set-only' }),
         'N2',
@@ -114,7 +117,7 @@ checkTester(trimmedLogsHaveSnapshots, {
   unknown: [
     {
       name: 'a leader that has not read its latest snapshot',
-      snapshot: withSnapshots(trimmed(), hourly, { follower: { archivedLsn: '12' } }),
+      snapshot: withPartitionSnapshots(trimmed(), hourly, { follower: { archivedLsn: '12' } }),
       targets: ['0'],
     },
     {
@@ -140,7 +143,7 @@ it.each([
 ])(
   'lets the run wait only for a result that is near, if the leader %s the repository',
   (_, settings, uptimeSeconds, code) => {
-    const snapshot = withSnapshots(trimmed(), settings, { uptimeSeconds }).build()
+    const snapshot = withPartitionSnapshots(trimmed(), settings, { uptimeSeconds }).build()
     const input = { snapshot, lifecycle: lifecycleOf(snapshot), options: { maxAgeMs: 10_000 } }
     expect(evaluateCheck(trimmedLogsHaveSnapshots, input)[0]?.outcome).toMatchObject({ error: { code } })
   },

@@ -10,8 +10,8 @@ import {
 } from '@restate-preflight/core'
 import { findSnapshotsAhead, newestView } from '@restate-preflight/core/helpers'
 import type { NodesConfiguration, NodeSettings } from '@restate-preflight/core/model'
-import { mayHaveForgottenSnapshots } from '../../forgotten-snapshots.ts'
-import { findSnapshotSchedule } from '../../snapshot-schedule.ts'
+import { mayHaveForgottenPartitionSnapshots } from '../../forgotten-partition-snapshots.ts'
+import { findPartitionSnapshotSchedule } from '../../partition-snapshot-schedule.ts'
 
 export const trimmedLogsHaveSnapshots = defineCheck({
   id: 'health/trimmed-logs-have-snapshots',
@@ -101,7 +101,7 @@ export const trimmedLogsHaveSnapshots = defineCheck({
       archived > 0n &&
       hasDestination &&
       !settings.some((own) => own['worker.durability-mode'] === 'replica-set-only') &&
-      mayHaveForgottenSnapshots(facts.register, view, now)
+      mayHaveForgottenPartitionSnapshots(facts.register, view, now)
     const latest = mayBeOutdated ? 'the latest snapshot that its replicas know' : 'the latest snapshot'
     report(
       mayBeOutdated ? 'snapshot-not-known' : 'no-snapshot',
@@ -123,4 +123,5 @@ const willRead = (
   { node }: ReplicaOnNode,
   register: NodesConfiguration,
   settings: NodeSettings = {},
-): boolean => node.uptimeSeconds < 75 && findSnapshotSchedule(nodeKey(node.id), settings, register) !== null
+): boolean =>
+  node.uptimeSeconds < 75 && findPartitionSnapshotSchedule(nodeKey(node.id), settings, register) !== null

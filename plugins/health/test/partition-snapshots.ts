@@ -10,7 +10,7 @@ interface Known {
 }
 
 /** All nodes have the same snapshot destination and these settings. */
-export const withSnapshots = (
+export const withPartitionSnapshots = (
   builder: ClusterBuilder,
   settings: NodeSettings,
   { leader, follower, uptimeSeconds }: Known,

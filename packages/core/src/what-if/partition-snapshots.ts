@@ -14,7 +14,7 @@ export const destinationOf = (
  * one, starts with an empty store and stops at the trim point. The repositories of regions count as copies of each other.
  * Source: `Snapshots::download_latest_snapshot`.
  */
-export const usableSnapshotLsn = (
+export const usablePartitionSnapshotLsn = (
   partition: number,
   workers: readonly number[],
   parts: Pick<ClusterParts, 'configuration' | 'settings' | 'views'>,

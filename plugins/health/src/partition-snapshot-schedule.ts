@@ -3,7 +3,7 @@ import type { NodesConfiguration, NodeSettings } from '@restate-preflight/core/m
 import { hasAbility, restateDurationMs } from '@restate-preflight/core/helpers'
 
 /** When a node takes snapshots of the partitions that it leads. If both are set, both must be reached. */
-export interface SnapshotSchedule {
+export interface PartitionSnapshotSchedule {
   readonly interval: { readonly text: string; readonly seconds: number } | null
   readonly records: number | null
   /** Number of snapshots that are kept. Records are counted as archived only once the oldest of them contains them. */
@@ -31,11 +31,11 @@ const someRecords = 10
 const defaults = ['1h', '100000'] as const
 
 /** Null if the node takes no snapshots on its own; undefined if a value cannot be read. */
-export const findSnapshotSchedule = (
+export const findPartitionSnapshotSchedule = (
   node: string,
   settings: NodeSettings,
   { nodes }: NodesConfiguration,
-): SnapshotSchedule | null | undefined => {
+): PartitionSnapshotSchedule | null | undefined => {
   if ((settings['worker.snapshots.destination'] ?? null) === null) return null
   const version = nodes.find(({ id }) => nodeKey(id) === node)?.binaryVersion ?? null
   const hasDefault = hasAbility(version, 'default-snapshots')

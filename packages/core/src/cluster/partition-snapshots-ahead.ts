@@ -33,7 +33,7 @@ export const findSnapshotsAhead = (
 }
 
 /** The same in the views of all admin nodes. */
-export const findAllSnapshotsAhead = (snapshot: Snapshot): ReadonlySet<number> => {
+export const findAllPartitionSnapshotsAhead = (snapshot: Snapshot): ReadonlySet<number> => {
   const logFacts: LogFacts = {
     table: valueOf(snapshot, facts.partitionTable),
     logs: valueOf(snapshot, facts.logs),

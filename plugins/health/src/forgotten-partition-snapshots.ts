@@ -5,7 +5,7 @@ import type { ClusterStateView, Instant, NodesConfiguration } from '@restate-pre
  * Whether a worker may have stopped or left within the last day. Only the process that has taken a snapshot remembers it, so the repository can
  * then have later snapshots than any replica knows. The next leader usually takes a new one within a day.
  */
-export const mayHaveForgottenSnapshots = (
+export const mayHaveForgottenPartitionSnapshots = (
   { nodes, tombstones, modifiedAt }: NodesConfiguration,
   view: ClusterStateView,
   now: Instant,

@@ -1,5 +1,5 @@
 import { facts } from '@restate-preflight/core'
-import { findAllSnapshotsAhead } from '@restate-preflight/core/host'
+import { findAllPartitionSnapshotsAhead } from '@restate-preflight/core/host'
 import { expect, it } from 'vitest'
 import { clusterBuilder, type ClusterBuilder } from '../src/index.ts'
 import { seeReplicas } from './what-if-clusters.ts'
@@ -21,5 +21,5 @@ it.each<[string, ClusterBuilder, readonly number[]]>([
   ],
   ['is not ahead of a leader that reports no progress yet', leaderAt(null).lose(facts.logletTails), []],
 ])('a snapshot that no replica has reached %s', (_, builder, partitions) => {
-  expect([...findAllSnapshotsAhead(builder.build())]).toEqual(partitions)
+  expect([...findAllPartitionSnapshotsAhead(builder.build())]).toEqual(partitions)
 })
