@@ -27,7 +27,7 @@ export const watchTasks = (
 ): readonly Task[] => {
   const shortestMs = Math.min(...clusters.map(({ schedules }) => schedules[0].intervalMs))
   const tickMs = Math.min(shortestMs / 2, 10_000)
-  // Workers with other clusters have tasks of their own.
+  // Serve workers with other clusters have tasks of their own.
   const clustersId = stableId(...clusters.map(({ key }) => key))
   return [
     ...clusters.flatMap((cluster) =>

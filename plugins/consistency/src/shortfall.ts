@@ -32,7 +32,7 @@ export const logShortfall = ({ defaultProvider }: Logs, { nodes }: NodesConfigur
       )
     : null
 
-/** Workers count in any state. */
+/** Worker nodes count in any state. */
 export const partitionShortfall = (
   { replication }: Pick<PartitionTable, 'replication'>,
   { nodes }: NodesConfiguration,

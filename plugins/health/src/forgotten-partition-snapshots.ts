@@ -2,7 +2,7 @@ import { dayMs } from '@restate-preflight/core/helpers'
 import type { ClusterStateView, Instant, NodesConfiguration } from '@restate-preflight/core/model'
 
 /**
- * Whether a worker may have stopped or left within the last day. Only the process that has taken a snapshot remembers it, so the repository can
+ * Whether a worker node may have stopped or left within the last day. Only the process that has taken a partition snapshot remembers it, so the repository can
  * then have later snapshots than any replica knows. The next leader usually takes a new one within a day.
  */
 export const mayHaveForgottenPartitionSnapshots = (

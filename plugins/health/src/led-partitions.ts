@@ -3,7 +3,7 @@ import { newestView } from '@restate-preflight/core/helpers'
 import type { ClusterStateView, ReplicaView } from '@restate-preflight/core/model'
 import type { Endings } from './silence.ts'
 
-/** The part of a check's context that finds the partitions of a worker. */
+/** The part of a check's context that finds the partitions of a worker node. */
 interface WorkerNodeContext extends Endings {
   readonly target: Target
   readonly options: { readonly maxAgeMs: number }

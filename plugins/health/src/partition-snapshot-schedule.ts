@@ -6,7 +6,7 @@ import { hasAbility, restateDurationMs } from '@restate-preflight/core/helpers'
 export interface PartitionSnapshotSchedule {
   readonly interval: { readonly text: string; readonly seconds: number } | null
   readonly records: number | null
-  /** Number of snapshots that are kept. Records are counted as archived only once the oldest of them contains them. */
+  /** Number of partition snapshots that are kept. Records are counted as archived only once the oldest of them contains them. */
   readonly retained: number
   /**
    * How many records an idle partition can have that are not archived, although its latest snapshot is up to date. Restate does not store

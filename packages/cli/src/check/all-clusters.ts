@@ -55,7 +55,7 @@ export const inParallel = async <Cluster, Result>(
   const results: Result[] = []
   let done = 0
   progress.clusters(done, clusters.length)
-  // All workers take their next cluster from the same iterator.
+  // All loops take their next cluster from the same iterator.
   const waiting = clusters.entries()
   const work = async () => {
     for (const [index, cluster] of waiting) {

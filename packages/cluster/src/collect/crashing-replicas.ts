@@ -3,7 +3,7 @@ import type { SnapshotMembers } from './members.ts'
 
 type Members = Pick<SnapshotMembers, 'members'>
 
-/** A replica stops once or twice in a healthy cluster, for example to load a snapshot after its log was trimmed. */
+/** A replica stops once or twice in a healthy cluster, for example to load a partition snapshot after its log was trimmed. */
 const minErrors = 3
 
 /** The replicas that are not active, and whose node has counted several errors for them. */

@@ -41,7 +41,7 @@ export const parseCron = (text: string): Cron | { readonly reason: string } => {
   }
 }
 
-/** The longest time between two runs, without changes of the clocks. It does not depend on the date, so all workers agree on it. */
+/** The longest time between two runs, without changes of the clocks. It does not depend on the date, so all serve workers agree on it. */
 export const longestPauseMs = ({ expression }: Cron): number => {
   const times = timesOf(expression, 'UTC', firstDay)
   const { hour, minute } = times.fields

@@ -40,7 +40,7 @@ export const withoutDanger = (
   caution: Caution | null,
 ): readonly ActionText[] => {
   if (caution === null) return steps
-  // A snapshot is harmless unless it is taken of the wrong data: replicas start from it, and Restate trims the log after it.
+  // A partition snapshot is harmless unless it is taken of the wrong data: replicas start from it, and Restate trims the log after it.
   const isWithheld = (step: ActionText): boolean =>
     draftOf(step).dangerous === true ||
     (caution.kind === 'logs-split' && listRestatectlCalls(step).flat().includes('snapshots'))

@@ -1,5 +1,5 @@
 /**
- * A trim skips `worker.trim-delay-interval`. A replica that reads another snapshot destination then finds neither the snapshot nor the records.
+ * A trim skips `worker.trim-delay-interval`. A replica that reads another snapshot destination then finds neither the partition snapshot nor the records.
  * @packageDocumentation
  */
 
@@ -11,7 +11,7 @@ import { type ActionDraft, type ActionText, commandOf, draftOf } from '../steps/
 import { isTrimFlag, isWrite, listRestatectlCalls } from './command-effects.ts'
 import { preflight } from '../steps/command.ts'
 
-/** The steps without commands that trim at once, unless the workers that stay have one snapshot destination. */
+/** The steps without commands that trim at once, unless the worker nodes that stay have one snapshot destination. */
 export const delayTrims = (
   steps: readonly ActionText[],
   snapshot: Snapshot,

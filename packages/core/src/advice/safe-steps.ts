@@ -107,7 +107,7 @@ const letsNodeStart = (step: ActionText, snapshot: Snapshot): boolean => {
   )
 }
 
-/** New replicas start from such a snapshot and break. Restate also discards new snapshots, so a trim would lose records. */
+/** New replicas start from such a partition snapshot and break. Restate also discards new snapshots, so a trim would lose records. */
 const replacePartitionSnapshots: ActionDraft = {
   text: 'Do not trim logs, move replicas, or add or remove nodes yet, because the latest snapshots are ahead of their logs. Solve that first:',
   command: preflight('explain', 'recover'),

@@ -11,7 +11,7 @@ export interface LogFacts {
 }
 
 /**
- * The IDs of the partitions whose latest snapshot has records that their log lacks, as after a restore of the volumes without the bucket.
+ * The IDs of the partitions whose latest partition snapshot has records that their log lacks, as after a restore of the volumes without the bucket.
  * Replicas report their progress about a second late, so each new snapshot of a busy partition seems to be ahead. The log servers rule that out.
  */
 export const findSnapshotsAhead = (
@@ -46,7 +46,7 @@ export const findAllPartitionSnapshotsAhead = (snapshot: Snapshot): ReadonlySet<
 /** The offset of the first record in a loglet. */
 const firstOffset = 1
 
-/** The snapshots that no replica has reached, with their last LSNs. Only a leader that has caught up shows where the log ends. */
+/** The partition snapshots that no replica has reached, with their last LSNs. Only a leader that has caught up shows where the log ends. */
 const findAheadOfReplicas = derived(({ nodes }: ClusterStateView) => {
   const replicas = nodes.flatMap((node) => (node.state === 'alive' ? node.partitions : []))
   const lsns = new Map<number, bigint>()

@@ -96,7 +96,7 @@ export const canStoreLogs = (
 }
 
 /**
- * Whether Restate can select a replica set from the workers that run. They follow the same rule for locations as log servers. Null is the
+ * Whether Restate can select a replica set from the worker nodes that run. They follow the same rule for locations as log servers. Null is the
  * deprecated replication to all nodes.
  */
 export const canPlaceReplicas = (

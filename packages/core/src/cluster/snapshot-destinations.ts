@@ -1,5 +1,5 @@
 /**
- * Whether the workers share their snapshots.
+ * Whether the worker nodes share their partition snapshots.
  * @packageDocumentation
  */
 
@@ -15,7 +15,7 @@ export type SnapshotDestinations =
   | { readonly kind: 'same' }
   /** The workers are in several regions, and those of some region do not report their settings. */
   | { readonly kind: 'unknown' }
-  /** Each region has one. This works if each snapshot is copied to the others within `trimDelayMs`. */
+  /** Each region has one. This works if each partition snapshot is copied to the others within `trimDelayMs`. */
   | { readonly kind: 'by-region'; readonly regions: readonly string[]; readonly trimDelayMs: number }
   /** Each region has one, but a worker leaves no time for the copy. */
   | { readonly kind: 'by-region-without-delay' }
@@ -47,7 +47,7 @@ export const compareDestinations = (
   return { kind: 'by-region', regions: [...regions].sort(compareText), trimDelayMs }
 }
 
-/** How long a worker waits after a snapshot until it trims the log. Restate does not report a delay of 0, and older snapshots lack the setting. */
+/** How long a worker waits after a partition snapshot until it trims the log. Restate does not report a delay of 0, and snapshots of older versions of this tool lack the setting. */
 export const readTrimDelayMs = (settings: NodeSettings): number =>
   restateDurationMs(settings['worker.trim-delay-interval'] ?? '0') || 0
 

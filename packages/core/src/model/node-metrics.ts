@@ -15,15 +15,15 @@ export interface NodeMetrics {
   readonly blockedPartitions: readonly { readonly partition: string; readonly reason: string }[]
   /** How often the replica of each partition has stopped with an error since the start of the process. Missing if none has. */
   readonly replicaErrors?: { readonly [partition: string]: number }
-  /** How many downloads of a snapshot have failed since the start of the process. Missing if none has. */
+  /** How many downloads of a partition snapshot have failed since the start of the process. Missing if none has. */
   readonly failedDownloads?: number
-  /** Missing until an upload of a snapshot has ended. */
+  /** Missing until an upload of a partition snapshot has ended. */
   readonly uploads?: UploadCounts
   /** The events that the process has read from Kafka for each subscription. Missing if it consumes for none. */
   readonly kafkaEvents?: readonly { readonly subscription: string; readonly count: number }[]
   readonly memoryPools: readonly MemoryPoolMetrics[] | null
   /**
-   * The median age of the latest snapshots, over the partitions of this node whose latest snapshot it knows. Null if there are none;
+   * The median age of the latest partition snapshots, over the partitions of this node whose latest snapshot it knows. Null if there are none;
    * missing in snapshots of older versions of this tool.
    */
   readonly snapshotAgeSeconds?: number | null
@@ -46,7 +46,7 @@ export interface CrashingReplica {
   readonly partition: number
   /** Since the start of the node. */
   readonly errors: number
-  /** The failed downloads of snapshots on its node, for all partitions. Missing if there are none. */
+  /** The failed downloads of partition snapshots on its node, for all partitions. Missing if there are none. */
   readonly failedDownloads?: number
 }
 

@@ -10,7 +10,7 @@ export type StorageState =
 /** Whether a node is a member of the Raft group of the metadata store. */
 export type MetadataServerState = 'member' | 'standby' | 'provisioning' | 'unknown'
 
-/** Whether a worker can get partitions, according to nodes_config. */
+/** Whether a worker node can get partitions, according to nodes_config. */
 export type WorkerState = 'provisioning' | 'active' | 'draining' | 'disabled' | 'unknown'
 
 /** The registered nodes of the cluster; metadata key `nodes_config`. */

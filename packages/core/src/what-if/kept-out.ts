@@ -39,7 +39,7 @@ export const admitLogServers = (nodes: readonly RegisteredNode[], nameOf: NameOf
   })
 }
 
-/** The steps that undo what keeps workers from getting replicas of these partitions. */
+/** The steps that undo what keeps worker nodes from getting replicas of these partitions. */
 export const admitWorkerNodes = (
   { configuration, epochs, nameOf }: ClusterParts,
   partitions: readonly string[],

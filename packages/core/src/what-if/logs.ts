@@ -55,7 +55,7 @@ export const logComponents = (parts: ClusterParts): readonly Component[] => {
 }
 
 /**
- * For the ID of a log, the workers that could become its sequencer although their own log server does not store. These are the replicas of its
+ * For the ID of a log, the worker nodes that could become its sequencer although their own log server does not store. These are the replicas of its
  * partition, or any worker if the partition has no second replica.
  */
 const impairedSequencers = (

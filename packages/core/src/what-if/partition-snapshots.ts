@@ -3,14 +3,14 @@ import { derived, replicasIn } from '../facts/derived.ts'
 import { nodeKey } from '../snapshot/snapshot.ts'
 import type { ClusterParts } from './parts-of.ts'
 
-/** Where a node keeps snapshots; null if it has no repository, undefined if it does not report its settings. */
+/** Where a node keeps partition snapshots; null if it has no repository, undefined if it does not report its settings. */
 export const destinationOf = (
   { settings }: Pick<ClusterParts, 'settings'>,
   id: number,
 ): string | null | undefined => settings?.get(nodeKey(id))?.['worker.snapshots.destination']
 
 /**
- * The last LSN of the latest snapshot that all of these workers would find; null if there is none. A worker with another repository, or without
+ * The last LSN of the latest partition snapshot that all of these worker nodes would find; null if there is none. A worker with another repository, or without
  * one, starts with an empty store and stops at the trim point. The repositories of regions count as copies of each other.
  * Source: `Snapshots::download_latest_snapshot`.
  */
@@ -35,12 +35,12 @@ export const usablePartitionSnapshotLsn = (
     .reduce<bigint | null>((latest, { lsn }) => (latest === null || lsn > latest ? lsn : latest), null)
 }
 
-/** Whether each region has its own repository, and time to copy the snapshots of the others. Cached, because each partition asks. */
+/** Whether each region has its own repository, and time to copy the partition snapshots of the others. Cached, because each partition asks. */
 export const areCopied = derived(
   ({ configuration, settings }: Pick<ClusterParts, 'configuration' | 'settings'>): boolean =>
     compareDestinations(configuration.nodes, settings).kind === 'by-region',
 )
 
-/** A worker with a repository asks it before it starts a new replica, even if the log is complete, and waits until it answers. */
+/** A worker node with a repository asks it before it starts a new replica, even if the log is complete, and waits until it answers. */
 export const needsRepository = (parts: Pick<ClusterParts, 'settings'>, id: number): boolean =>
   destinationOf(parts, id) !== null

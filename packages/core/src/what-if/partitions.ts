@@ -15,7 +15,7 @@ import { findSnapshotsAhead } from '../cluster/partition-snapshots-ahead.ts'
 
 /**
  * Partitions with replicas on the same nodes. A partition works as long as one replica that has applied its log is left. Without one, it can
- * start again on other workers if they can read its snapshot and its log. If the leader election is frozen, only its leader counts, or all
+ * start again on other worker nodes if they can read its partition snapshot and its log. If the leader election is frozen, only its leader counts, or all
  * replicas if the leader is not known.
  */
 export const partitionComponents = (parts: ClusterParts): readonly Component[] => {
@@ -50,7 +50,7 @@ export const partitionComponents = (parts: ClusterParts): readonly Component[] =
     const isCatchingUp = states.includes('ready') && states.includes('arriving')
     const others = candidates.filter((node) => !nodes.has(node))
     const archivedLsn = usablePartitionSnapshotLsn(id, others, seen)
-    // A new replica starts from the latest snapshot even if the log is complete, and breaks if that is ahead of the log.
+    // A new replica starts from the latest partition snapshot even if the log is complete, and breaks if that is ahead of the log.
     const isBlocked =
       (ahead.has(id) || parts.isRepositoryDown === true) &&
       others.some((node) => needsRepository(parts, node))

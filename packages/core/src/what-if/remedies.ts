@@ -68,7 +68,7 @@ const addMembers = ({ configuration }: ClusterParts): readonly Action[] => {
   ]
 }
 
-/** A worker gets a copy of a partition with a trimmed log only from the repository that has its snapshot. */
+/** A worker node gets a copy of a partition with a trimmed log only from the repository that has its partition snapshot. */
 const sharePartitionSnapshots = (parts: ClusterParts): readonly Action[] => {
   const destinations = parts.configuration.nodes
     .filter(isActiveWorkerNode)

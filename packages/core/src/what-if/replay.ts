@@ -9,7 +9,7 @@ export interface StoredSegment {
 /** What is known about the records of a partition. */
 export interface LogRecords {
   readonly chain: readonly Segment[]
-  /** The last LSN that is in a snapshot; null if no snapshot is known. */
+  /** The last LSN that is in a partition snapshot; null if no snapshot is known. */
   readonly archivedLsn: bigint | null
   /** Undefined if it was not read. */
   readonly trimPoint: U64 | undefined
@@ -19,7 +19,7 @@ export interface LogRecords {
  * The older segments that a new replica must read; null if it cannot start.
  *
  * Replicas that have reached the last segment do not need older ones, so these do not matter while such a replica is left. A new replica starts
- * from the latest snapshot, or from the first record if the log was never trimmed, and then reads all later records. They can be on other
+ * from the latest partition snapshot, or from the first record if the log was never trimmed, and then reads all later records. They can be on other
  * nodes than new records. The last segment is not included, because each partition always needs it. Source: `PartitionStoreManager::open`.
  */
 export const segmentsToReplay = ({
@@ -28,7 +28,7 @@ export const segmentsToReplay = ({
   trimPoint,
 }: LogRecords): readonly StoredSegment[] | null => {
   const start = archivedLsn ?? 0n
-  // A log can also be trimmed after the latest snapshot.
+  // A log can also be trimmed after the latest partition snapshot.
   if (trimPoint === undefined || start < BigInt(trimPoint)) return null
   const needed = chain.flatMap(({ loglet }, index) => {
     const next = chain[index + 1]

@@ -100,7 +100,7 @@ export const collectOwn = async (
         return kept
       }
     }
-    // All workers take their next subject from the same iterator.
+    // All loops take their next subject from the same iterator.
     const waiting = subjects.values()
     const work = async () => {
       for (const subject of waiting) found.set(subject, await read(subject))

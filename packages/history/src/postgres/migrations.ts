@@ -93,7 +93,7 @@ export const migrations: readonly string[] = [
   update latest set fingerprint = coalesce(cluster.fingerprint, '') from cluster where cluster.id = latest.cluster;
   alter table latest drop constraint latest_pkey, add primary key (cluster, fingerprint);
   `,
-  // The start and the size of an outage, a table for the workers, and the alerts by their incident.
+  // The start and the size of an outage, a table for the serve workers, and the alerts by their incident.
   `
   alter table period add column began bigint;
   alter table period add column magnitude integer;

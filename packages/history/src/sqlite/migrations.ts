@@ -110,7 +110,7 @@ export const migrations: readonly string[] = [
   drop index run_by_time;
   create index run_by_time on run (cluster, at, profile, verdict, findings);
   `,
-  // The start and the size of an outage, a table for the workers, and the alerts by their incident.
+  // The start and the size of an outage, a table for the serve workers, and the alerts by their incident.
   `
   alter table period add column began integer;
   alter table period add column magnitude integer;

@@ -29,7 +29,7 @@ export const listStepsToEmpty = (situation: KnownSituation): readonly ActionDraf
   )
   const trims = hasRecords(parts, question.nodes)
   const steps = [...listStepsToHandOver(situation)]
-  // A snapshot needs a leader, and a node that is down can block its log. Restate moves the replicas of such a node without being asked.
+  // A partition snapshot needs a leader, and a node that is down can block its log. Restate moves the replicas of such a node without being asked.
   if (trims && (partitions.length > 0 || mayHidePartitionSnapshots(parts)))
     steps.splice(situation.areDown ? steps.length : 0, 0, takePartitionSnapshots)
   if (onOneNode.length > 0)
@@ -62,7 +62,7 @@ export const listStepsToEmpty = (situation: KnownSituation): readonly ActionDraf
   return [...steps, { text, command: preflight(...same, '--wait', '1m') }]
 }
 
-/** After a restore, the latest snapshot can have a state that the restore has undone. */
+/** After a restore, the latest partition snapshot can have a state that the restore has undone. */
 const takePartitionSnapshots: ActionDraft = {
   text: 'Take snapshots, so that new replicas start from the current state:',
   command: restatectl('snapshots', 'create'),
@@ -100,7 +100,7 @@ const listStepsToTrim = ({ parts, snapshot }: KnownSituation): readonly ActionDr
   ]
 }
 
-/** The steps after which no quorum counts on the nodes. They need no snapshots. */
+/** The steps after which no quorum counts on the nodes. They need no partition snapshots. */
 export const listStepsToHandOver = (situation: KnownSituation): readonly ActionDraft[] => {
   const { parts, snapshot, question } = situation
   const { active, writable, written, voting } = findHoldings(parts, question.nodes)
@@ -166,7 +166,7 @@ const lacksWriteQuorum = ({ loglet }: Segment, parts: ClusterParts, down: Readon
   return loglet.kind === 'replicated' && !writeQuorum({ ...loglet, ...view }).reached
 }
 
-/** Without a schedule, a leader only looks into the repository when it takes a snapshot. Until then, one that is ahead of its log is hidden. */
+/** Without a schedule, a leader only looks into the repository when it takes a partition snapshot. Until then, one that is ahead of its log is hidden. */
 const mayHidePartitionSnapshots = (parts: ClusterParts): boolean => {
   if (parts.configuration.nodes.every(({ id }) => destinationOf(parts, id) == null)) return false
   const nodes = [...parts.views.values()].flatMap((view) => view.nodes)

@@ -68,7 +68,7 @@ export const tooFewNodesLeft = ({
   }
 }
 
-/** Without snapshots, Restate keeps the old records on the nodes that leave. Old versions do not report their settings. */
+/** Without partition snapshots, Restate keeps the old records on the nodes that leave. Old versions do not report their settings. */
 export const partitionSnapshotsMissing = (situation: KnownSituation): RuleAnswer | null => {
   const { parts, question } = situation
   const { step, nodes } = question

@@ -10,7 +10,7 @@ import { type RuleAnswer, noDetails } from '../question/question.ts'
 import type { KnownSituation } from '../question/situation.ts'
 import { viewPauseMs } from './steadiness.ts'
 
-/** Restate replaces the replicas of a node that is away, and a new replica breaks if it starts from a snapshot that is ahead of its log. */
+/** Restate replaces the replicas of a node that is away, and a new replica breaks if it starts from a partition snapshot that is ahead of its log. */
 export const judgePartitionSnapshotsAhead = (situation: KnownSituation): RuleAnswer | null => {
   const { snapshot, earlier, parts, question, areDown } = situation
   // Without the log servers, each new snapshot of a busy partition seems to be ahead.
@@ -44,7 +44,7 @@ export const judgePartitionSnapshotsAhead = (situation: KnownSituation): RuleAns
   }
 }
 
-/** Whether a partition would lose a replica, and a worker without one is there to replace it. */
+/** Whether a partition would lose a replica, and a worker node without one is there to replace it. */
 const wouldMove = (partition: number, { parts, snapshot, question }: KnownSituation): boolean => {
   const epoch = parts.epochs.get(String(partition))
   if (epoch == null || freezeReason(epoch.placementPolicy) !== null) return false

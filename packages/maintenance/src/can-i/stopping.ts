@@ -147,7 +147,7 @@ export const connectionBroken = (situation: KnownSituation): RuleAnswer | null =
   }
 }
 
-/** Partitions would have to start on workers that first ask a snapshot repository. */
+/** Partitions would have to start on worker nodes that first ask a snapshot repository. */
 export const repositoryNeeded = (situation: KnownSituation): RuleAnswer | null => {
   const { answer, blockers } = situation.withoutRepository.effect
   if (answer === 'yes') return null

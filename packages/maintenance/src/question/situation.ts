@@ -100,7 +100,7 @@ const isOnlyPause = (
   { answer, blockers }: Effect,
   { question: { step }, hasWaited }: Asking,
 ): boolean =>
-  // A replica may never catch up, for example because it lacks a snapshot.
+  // A replica may never catch up, for example because it lacks a partition snapshot.
   (answer === 'no' || (answer === 'not-now' && hasWaited)) &&
   (step === 'restart' || step === 'upgrade') &&
   // Such logs are lost when their node stops.

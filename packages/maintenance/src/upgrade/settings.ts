@@ -51,7 +51,7 @@ const changeText = (change: SettingChange): string => {
   return change.instead === undefined ? change.name : `${change.name} (use ${change.instead})`
 }
 
-/** Only leaders run calls, and they are spread evenly over the workers. */
+/** Only leaders run calls, and they are spread evenly over the worker nodes. */
 const perNodeNotes = (
   situation: KnownSituation,
   nodes: readonly Node[],

@@ -2,7 +2,7 @@ import type { Severity } from '@restate-preflight/core'
 import { type Receiver, wants } from '../alerts/receivers.ts'
 import { maxAgeOf, type WatchedCluster } from '../setup.ts'
 
-/** What other workers have to know about a configuration. It is stored, so it has no addresses and no secrets. */
+/** What other serve workers have to know about a configuration. It is stored, so it has no addresses and no secrets. */
 export interface Outline {
   readonly clusters: readonly OutlinedCluster[]
   readonly receivers: readonly Pick<Receiver, 'id' | 'clusters' | 'minSeverity'>[]

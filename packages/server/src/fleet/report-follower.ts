@@ -4,7 +4,7 @@ import { errorCodes } from '@restate-preflight/core/host'
 import { checkKey } from '../task.ts'
 import type { SchedulerHost } from './scheduler-host.ts'
 
-/** Shows the reports that any worker has recorded. */
+/** Shows the reports that any serve worker has recorded. */
 interface ReportFollower {
   /**
    * Loads the new reports, and returns the end of the last run of each check. After `maxWaitMs`, the loading continues in the background,

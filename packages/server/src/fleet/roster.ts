@@ -3,7 +3,7 @@ import { stableId } from '../alerts/state.ts'
 import { rhythmKey, type Task } from '../task.ts'
 import type { Outline } from './outline.ts'
 
-/** What a worker reports about itself. */
+/** What a serve worker reports about itself. */
 export interface Presence {
   /** Unique for each process. */
   readonly id: string

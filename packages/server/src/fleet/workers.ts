@@ -3,7 +3,7 @@ import { elapsed } from '@restate-preflight/core/host'
 import { clockToleranceMs } from '../clock.ts'
 import type { FleetMember } from './roster.ts'
 
-/** A running worker, as `/api/workers` lists it. Fields are only added. */
+/** A running serve worker, as `/api/workers` lists it. Fields are only added. */
 export interface ServeWorkerSummary {
   /** Its host and port. */
   readonly name: string

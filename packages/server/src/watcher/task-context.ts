@@ -14,7 +14,7 @@ export interface TaskContext extends Ledger {
   /** Whether other processes work on the same tasks. Then only the history decides about alerts. */
   readonly isShared: boolean
   readonly clock: ServeClock
-  /** The configurations of all workers, as this one has last read them. */
+  /** The configurations of all serve workers, as this one has last read them. */
   readonly outlines: () => Outlines
   readonly earlierAlerts: EarlierAlerts
   readonly receivers: readonly Receiver[]

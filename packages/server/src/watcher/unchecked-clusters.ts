@@ -29,7 +29,7 @@ export const reportOutdated = async (
   }
 }
 
-/** Returns a function that closes the incidents of the clusters that workers have had, and that none has any more. */
+/** Returns a function that closes the incidents of the clusters that serve workers have had, and that none has any more. */
 export const removalCloser = (context: () => TaskContext): (() => Promise<void>) => {
   const seen = new Set(clustersIn(context().outlines()))
   return async () => {

@@ -129,7 +129,7 @@ export default class Serve extends PreflightCommand {
   }
 }
 
-/** A database that hangs must not keep a worker from stopping. Other workers repeat what it leaves unfinished. */
+/** A database that hangs must not keep a serve worker from stopping. Other workers repeat what it leaves unfinished. */
 const graceAfter = async (signal: AbortSignal): Promise<void> => {
   if (!signal.aborted) await once(signal, 'abort')
   await setTimeout(3_000, undefined, { ref: false })

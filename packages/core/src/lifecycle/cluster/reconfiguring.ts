@@ -11,7 +11,7 @@ export const reconfiguring: ClusterStateDefinition = {
   state: 'reconfiguring',
   meaning: 'Every node is serving, and replicas are being moved or a worker is being drained.',
   holds: 'replicas of a partition are being moved, or a worker is being drained',
-  // For moving replicas. How long a worker is drained depends on the operator.
+  // For moving replicas. How long a worker node is drained depends on the operator.
   usualSeconds: [1, 60],
   ends: 'by-cause',
   stage: 2,
@@ -48,7 +48,7 @@ const move = (partitions: number): OngoingChange => {
   return { because, waitsFor: `the replicas of ${counted(partitions, 'partition')} to be moved`, steps: [] }
 }
 
-/** A worker is draining until an operator removes it or sets it to active again, even if it has no partitions left. */
+/** A worker node is draining until an operator removes it or sets it to active again, even if it has no partitions left. */
 const drain = (view: ClusterView, { id, address }: RegisteredNode): OngoingChange => {
   const key = nodeKey(id)
   const node = view.nameOf(key)

@@ -7,7 +7,7 @@ import { agree, counted, facts, nodeKey, restatectl, valueOf } from '@restate-pr
 import { listNodes } from '@restate-preflight/core/host'
 import type { Clue, ClueSearch } from './clue.ts'
 
-/** The counter does not distinguish denied access from a damaged snapshot. */
+/** The counter does not distinguish denied access from a damaged partition snapshot. */
 export const failedDownloads = ({ reads, nodes, nameOf }: ClueSearch): readonly Clue[] =>
   nodes.flatMap(({ id }) => {
     const counts = reads.flatMap((read) => {
@@ -30,7 +30,7 @@ export const failedDownloads = ({ reads, nodes, nameOf }: ClueSearch): readonly 
     }
   })
 
-/** Workers take a proxy from their environment, where it is often meant for other programs. */
+/** Worker nodes take a proxy from their environment, where it is often meant for other programs. */
 export const proxyToServices = ({ snapshot, registered, nameOf }: ClueSearch): readonly Clue[] => {
   const ids = registered
     .filter(({ roles }) => roles.includes('worker'))

@@ -12,7 +12,7 @@ import { findControllerPatience, formatDuration, isLeaving } from '@restate-pref
 import { ifAllAreDown } from '../../causes.ts'
 import { activeReplicas } from '../../seen-replicas.ts'
 
-/** A new replica starts from the latest snapshot. */
+/** A new replica starts from the latest partition snapshot. */
 const ifItLasts = (nodes: string): ActionDraft => ({
   text: `If this lasts, check that the snapshot repository answers, if there is one (\`worker.snapshots.destination\`), and check the logs of ${nodes}.`,
   tasks: ['read-log'],

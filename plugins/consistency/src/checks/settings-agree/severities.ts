@@ -25,7 +25,7 @@ export const settingSeverities: { readonly [Name in SettingName]: Severity | nul
   'experimental-enable-vqueue-obsolete-cleanup': null,
   // Only sets how often an idle sequencer contacts its log servers.
   'bifrost.replicated-loglet.sequencer-inactivity-timeout': null,
-  // The shortest one counts where snapshots are copied between regions.
+  // The shortest one counts where partition snapshots are copied between regions.
   'worker.trim-delay-interval': null,
   // Only used when a node is created.
   'worker.use-multi-db-layout': null,
