@@ -72,12 +72,14 @@ const results: Reporter = {
 
 const include = ['src/**/*.test.ts', 'test/**/*.test.ts']
 
+const rootPattern = import.meta.dirname.replaceAll(/\W/g, '\\$&')
+
 /**
  * Node.js loads these sources itself, because Vite would transform them again for each package that imports them. `vi.mock` does not reach
  * them. They must only import each other, or a module would be loaded twice.
  */
 const sharedSources = new RegExp(
-  `^${RegExp.escape(import.meta.dirname)}/(packages/(core|wire|engine|testkit)|plugins/[^/]+)/src/.*(?<!\\.test)\\.ts$`,
+  `^${rootPattern}/(packages/(core|wire|engine|testkit)|plugins/[^/]+)/src/.*(?<!\\.test)\\.ts$`,
 )
 
 /** Watch mode only notices changes in what Vite has loaded. */
