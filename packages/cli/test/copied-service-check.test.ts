@@ -1,6 +1,5 @@
 /** A check is about services because of the facts that it declares, whatever its plugin is called. */
 import { type Config, definePlugin, facts } from '@restate-preflight/core'
-import services from '@restate-preflight/plugin-services'
 import {
   type ClusterBuilder,
   clusterBuilder,
@@ -9,9 +8,12 @@ import {
   service,
 } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
+import { loadBuiltinPlugins } from '../src/plugins/builtin-plugins.ts'
 import { createCommands } from './every-command.ts'
 
 const [builtin, copy] = ['services/deployments-answer', 'acme/deployments-answer']
+const services =
+  (await loadBuiltinPlugins()).find(({ namespace }) => namespace === 'services') ?? expect.unreachable()
 const original = services.checks.find(({ id }) => id === builtin) ?? expect.unreachable()
 const plugin = definePlugin('acme', [{ ...original, id: copy }])
 
