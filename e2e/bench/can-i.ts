@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { startCluster } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
-import { buildsToCompare, inTurn, medians } from './goals/earlier-package.ts'
+import { buildsToCompare, inTurn, medians } from './goals/compare-builds.ts'
 import { type Figure, printFigures } from './goals/goals.ts'
 
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 15)

@@ -16,7 +16,7 @@ import { developerAt, type LocalCluster, startCluster } from '@restate-preflight
 import { enterOwnNetwork, serveCounter, whyNoCuts } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
 import { fromDistance } from './check/distance.ts'
-import { buildsToCompare, compared, inTurn, medians } from './goals/earlier-package.ts'
+import { buildsToCompare, compared, inTurn, medians } from './goals/compare-builds.ts'
 import { type Figure, printFigures } from './goals/goals.ts'
 import { type CommandLine, furtherCommands, restatectlCommands } from './goals/peer.ts'
 import { serverCpuMs } from './services/measure.ts'

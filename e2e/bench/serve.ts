@@ -15,7 +15,7 @@ import { parseArgs } from 'node:util'
 import { simulate } from '@restate-preflight/testkit/simulation'
 import { execa } from 'execa'
 import { startCluster } from '@restate-preflight/local-cluster'
-import { buildsToCompare, compared, inTurn, medians } from './goals/earlier-package.ts'
+import { buildsToCompare, compared, inTurn, medians } from './goals/compare-builds.ts'
 import { printFigures } from './goals/goals.ts'
 
 const clusterCount = 50

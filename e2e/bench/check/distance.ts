@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { LocalCluster } from '@restate-preflight/local-cluster'
 import { listen } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
-import { compared } from '../goals/earlier-package.ts'
+import { compared } from '../goals/compare-builds.ts'
 import type { Figure } from '../goals/goals.ts'
 import { type CommandLine, restatectlCommands, restatectlStatus } from '../goals/peer.ts'
 

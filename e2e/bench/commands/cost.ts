@@ -3,7 +3,7 @@ import { copyFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { measureCli } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
-import { medians } from '../goals/earlier-package.ts'
+import { medians } from '../goals/compare-builds.ts'
 import type { Line } from './lines.ts'
 
 /** What a command or a page takes. */

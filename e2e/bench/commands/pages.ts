@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { readFile, writeFile } from 'node:fs/promises'
 import { cliPath, until } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
-import { medians } from '../goals/earlier-package.ts'
+import { medians } from '../goals/compare-builds.ts'
 import type { Cost } from './cost.ts'
 
 /** The heap that Node.js chooses within the 512 MiB of the chart. */

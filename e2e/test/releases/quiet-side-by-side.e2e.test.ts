@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { apartFromPace, fixture, preflight } from '../../src/preflight.ts'
 import { patientGossip } from '../gate/healthy-setups.ts'
 import { startShop } from '../gate/shop.ts'
-import { installEarlier, lacksEarlier } from './earlier-package.ts'
+import { installEarlier, lacksEarlier } from './earlier-release.ts'
 
 const lines = [
   'check',

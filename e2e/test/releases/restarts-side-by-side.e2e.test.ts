@@ -12,7 +12,7 @@ import { setups } from '../gate/healthy-setups.ts'
 import { type Shop, startShop } from '../gate/shop.ts'
 import { drainWest } from '../gate/two-regions.ts'
 import type { WayIn } from '../gate/ways-in.ts'
-import { installEarlier, lacksEarlier } from './earlier-package.ts'
+import { installEarlier, lacksEarlier } from './earlier-release.ts'
 
 const hourMs = 3_600_000
 const ages = [

@@ -13,7 +13,7 @@ import { fixture, status } from '../../src/preflight.ts'
 import { gate, limitRows, patientGossip, type Row, setups, ways } from '../gate/healthy-setups.ts'
 import { type BatchShop, type Shop, startShop, startWithBatch } from '../gate/shop.ts'
 import { findDifferences, type Observed } from './differences.ts'
-import { installEarlier, lacksEarlier } from './earlier-package.ts'
+import { installEarlier, lacksEarlier } from './earlier-release.ts'
 
 let earlierProgram: string
 

@@ -1,9 +1,6 @@
-import { existsSync } from 'node:fs'
-import { join, resolve } from 'node:path'
-import { cliPath } from '@restate-preflight/local-cluster/harness'
-import { execa } from 'execa'
+import { cliPath, installEarlierPackage } from '@restate-preflight/local-cluster/harness'
 
-/** The bin script of this checkout, and then that of the package file after `--against`, which is unpacked into the folder. */
+/** The bin script of this checkout, and then that of the package file after `--against`, which is installed into the folder. */
 export const buildsToCompare = async (
   file: string | undefined,
   folder: string,
@@ -12,10 +9,7 @@ export const buildsToCompare = async (
     console.log('To look for regressions, add --against with the package file of an earlier release.')
     return [cliPath]
   }
-  const path = resolve(process.env['INIT_CWD'] ?? '.', file)
-  if (!existsSync(path)) throw new Error(`There is no package file at ${path}.`)
-  await execa('tar', ['-xzf', path, '-C', folder], { timeout: 60_000 })
-  return [cliPath, join(folder, 'package/bin/restate-preflight.js')]
+  return [cliPath, await installEarlierPackage(file, folder)]
 }
 
 /** The median of each column of these rounds. */
