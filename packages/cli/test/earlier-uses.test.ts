@@ -6,7 +6,7 @@ import { describe, expect, it, vi } from 'vitest'
 import { addedAfter } from '../src/stored/added-checks.ts'
 import { expectedIn, parseAnyReport } from '../src/stored/files.ts'
 import { prepare, prepareForRestart, wantedOf } from '../src/plugins/prepare.ts'
-import { withNodes, withTargetFor } from '../src/connect/with-nodes.ts'
+import { withNodes, chooseTarget } from '../src/connect/with-nodes.ts'
 
 interface Use {
   readonly profile?: string
@@ -77,7 +77,7 @@ describe("with the variable of Restate's CLI", () => {
   const env = { RESTATE_ADMIN_URL: 'https://admin.example' }
   const targetOf = async (use: Use) => {
     const { plan, settings } = await prepared({ env, ...use })
-    const { addresses, adminUrl } = await withTargetFor(plan, settings)
+    const { addresses, adminUrl } = await chooseTarget(plan, settings)
     return { addresses, adminUrl }
   }
 

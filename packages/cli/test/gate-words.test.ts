@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { gateAgain, type GatePolicy, type Report, type Waiver } from '@restate-preflight/engine'
-import { minuteOf, parseRecording } from '@restate-preflight/core/host'
+import { formatUtcMinute, parseRecording } from '@restate-preflight/core/host'
 import { pretty } from '@restate-preflight/reporters'
 import { describe, expect, it } from 'vitest'
 import { ruleLines } from '../src/commands/gate/rule-lines.ts'
@@ -97,7 +97,7 @@ describe('a report that is judged again', () => {
       gateAgain(waived, { ...accepting, waiversInForce: true }, { nowMs: endedMs(waived) + seconds * 1_000 })
     expect(again(50).gate.passed).toBe(true)
     expect(pretty(again(60)).replaceAll('\n', ' ')).toContain(
-      `Inconclusive: no longer waived: health/node-alive (n3-repair expired at ${minuteOf(expiresAt)}); check again`,
+      `Inconclusive: no longer waived: health/node-alive (n3-repair expired at ${formatUtcMinute(expiresAt)}); check again`,
     )
     expect(ruleLines(again(60)).at(-1)).toMatch(/^✗ {2}waivers-in-force .*expired: n3-repair {2}← decided$/)
   })

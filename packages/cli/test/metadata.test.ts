@@ -13,7 +13,7 @@ import type { PlaceContents } from '../src/commands/metadata/contents.ts'
 import { diffExitCode, diffReport } from '../src/commands/metadata/diff.ts'
 import { dumpLines } from '../src/commands/metadata/dump.ts'
 import { getExitCode } from '../src/commands/metadata/get.ts'
-import { operandOf, readOperand } from '../src/commands/metadata/operands.ts'
+import { parseOperand, readOperand } from '../src/commands/metadata/operands.ts'
 import { versionsReport } from '../src/commands/metadata/versions.ts'
 import { differenceChanges } from '../src/commands/metadata/watch-difference.ts'
 import { versionChanges } from '../src/commands/metadata/watch-versions.ts'
@@ -189,7 +189,7 @@ describe('a comparison', () => {
   it('accepts the store, an existing file, or a node', () => {
     const file = fileURLToPath(new URL('recorded/healthy.json', import.meta.url))
     const addresses = ['http://10.0.0.1:5122', '10.0.0.1:5122/', 'unix:/run/restate.sock']
-    expect(['store', file, 'N3', ...addresses].map(operandOf)).toEqual([
+    expect(['store', file, 'N3', ...addresses].map(parseOperand)).toEqual([
       { kind: 'store' },
       { kind: 'file', path: file },
       { kind: 'cache', node: 'N3' },
@@ -200,7 +200,7 @@ describe('a comparison', () => {
   it.each(['missing.json', 'missing.JSON.gz', './missing'])(
     'reports %s as a missing file without asking the cluster',
     (word) => {
-      expect(() => operandOf(word)).toThrow(
+      expect(() => parseOperand(word)).toThrow(
         expect.objectContaining({
           code: 'RP1201',
           message: `There is no snapshot file "${word}".`,
@@ -214,7 +214,7 @@ describe('a comparison', () => {
     await using access = openCluster({ addresses: parseAddresses(cluster.addresses.join(',')) })
     const told = async () => {
       const reader = await access.discover({ signal: AbortSignal.timeout(20_000) })
-      return readOperand(operandOf('missing'), reader, [], true)
+      return readOperand(parseOperand('missing'), reader, [], true)
     }
     await expect(told()).rejects.toThrow(
       'there is no such file, and "missing" is not a node of the cluster; its nodes are n1 (N1)',
@@ -228,13 +228,13 @@ describe('a comparison', () => {
   })
 
   it('lists what a saved snapshot could not read', async () => {
-    const file = operandOf(fileURLToPath(new URL('recorded/quorum-lost.json', import.meta.url)))
+    const file = parseOperand(fileURLToPath(new URL('recorded/quorum-lost.json', import.meta.url)))
     const { unread } = await readOperand(file, null, [], true)
     expect([...unread.keys()]).toContain('pp_epoch_0')
   })
 
   it('is limited to the given keys, in a saved snapshot too', async () => {
-    const file = operandOf(fileURLToPath(new URL('recorded/healthy.json', import.meta.url)))
+    const file = parseOperand(fileURLToPath(new URL('recorded/healthy.json', import.meta.url)))
     const keysIn = async (...keys: readonly string[]) => [
       ...(await readOperand(file, null, keys, true)).contents.keys(),
     ]

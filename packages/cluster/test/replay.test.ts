@@ -8,7 +8,7 @@ import { clusterBuilder } from '@restate-preflight/testkit'
 import * as restate from '@restatedev/restate-sdk'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { parseDeploymentAddress } from '../src/deployments/candidate.ts'
-import { entriesIn } from '../src/replay/entries.ts'
+import { parseJournalRows } from '../src/replay/entries.ts'
 import { controlTypes, encodeFrames } from '../src/replay/frames.ts'
 import { openReplayer } from '../src/replay/index.ts'
 import { serving } from './support/serving.ts'
@@ -127,7 +127,7 @@ it.each([
   [[cancel, step, failure], false],
 ])('a journal that ends with %j has a new failure: %s', (added, hasFailure) => {
   const rows = added.map(([type, raw], at) => ({ id, index: entries.length + at, entry_type: type, raw }))
-  expect(entriesIn([...entries, ...rows])).toMatchObject({ hasFailure })
+  expect(parseJournalRows([...entries, ...rows])).toMatchObject({ hasFailure })
 })
 
 const manifest = JSON.stringify({ minProtocolVersion: 5, maxProtocolVersion: 6, services: [] })

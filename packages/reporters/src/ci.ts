@@ -79,13 +79,14 @@ const junit = (original: CiResult): string => {
 
 /** With these limits, the text fits into a comment on a pull request. */
 const maxRows = 30
-const maxText = 400
+const maxTextLength = 400
 
 const glyphs = { passed: '✓', failed: '✗', inconclusive: '?', skipped: '–' } as const
 
 const markdown = (original: CiResult): string => {
   const { result, headline, details, cases, nextSteps } = withWarnings(printable(original))
-  const safe = (text: string): string => inline(text.length > maxText ? `${text.slice(0, maxText)}…` : text)
+  const safe = (text: string): string =>
+    inline(text.length > maxTextLength ? `${text.slice(0, maxTextLength)}…` : text)
   const rows = failedFirst(cases)
     .slice(0, maxRows)
     .map((one) => [glyphs[one.result], safe(handlerKey(one)), safe(one.message)])

@@ -1,5 +1,5 @@
 import { counted } from '@restate-preflight/core'
-import { minuteOf } from '@restate-preflight/core/host'
+import { formatUtcMinute } from '@restate-preflight/core/host'
 import type { ChangeKind, ChangeLine, DiffReport } from '@restate-preflight/engine'
 import { eventText } from './history.ts'
 import { inline } from './markdown/escape.ts'
@@ -103,7 +103,7 @@ const listFrame = (report: DiffReport): readonly Section[] => {
 
 const describePeriod = ({ cluster }: DiffReport, period: Span): Section => [
   'Period',
-  [`${cluster ?? 'the cluster'}, ${minuteOf(period.since)} to ${minuteOf(period.until)}`],
+  [`${cluster ?? 'the cluster'}, ${formatUtcMinute(period.since)} to ${formatUtcMinute(period.until)}`],
 ]
 
 type Span = { readonly since: string; readonly until: string }

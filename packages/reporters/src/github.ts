@@ -14,7 +14,7 @@ import { suitesOf } from './test-case.ts'
 
 /** GitHub shows at most ten annotations for each level and step. */
 const maxPerLevel = 10
-const maxMessage = 1_000
+const maxMessageLength = 1_000
 const maxReasons = 5
 
 type Level = 'error' | 'warning' | 'notice'
@@ -110,8 +110,8 @@ export const messageWithSteps = (
     return [first.trimEnd(), ...shown.map(textOf), note, end].filter((text) => text !== '').join('\n')
   }
   const main = steps.filter(({ optional }) => optional !== true)
-  const fitting = [messageOf(steps), messageOf(main)].find(({ length }) => length <= maxMessage)
-  return fitting ?? messageOf([], clipped(head.join('\n'), maxMessage - messageOf([], '').length - 2))
+  const fitting = [messageOf(steps), messageOf(main)].find(({ length }) => length <= maxMessageLength)
+  return fitting ?? messageOf([], clipped(head.join('\n'), maxMessageLength - messageOf([], '').length - 2))
 }
 
 /** Checks that could not run, grouped by reason. They are warnings if they make the result inconclusive. */
@@ -131,7 +131,7 @@ const unknownAnnotations = (report: Report): readonly Annotation[] => {
 
 /** `::error title=…::message`. Line breaks would end the message, `:` and `,` would end the title. */
 export const workflowCommandOf = ({ level, title, message }: Annotation): string =>
-  `::${level} title=${escapeProperty(title)}::${escapeData(clipped(message, maxMessage))}`
+  `::${level} title=${escapeProperty(title)}::${escapeData(clipped(message, maxMessageLength))}`
 
 const escapeData = (text: string): string =>
   text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A')

@@ -21,7 +21,7 @@ export const quorumTexts = ({
 }
 
 /** Members that were not asked, or that only this machine cannot reach, may well answer. */
-export const isUnseen = (
+export const isUncheckedMember = (
   { members, missing }: Pick<MetadataServiceReport, 'members' | 'missing'>,
   { node, status }: MetadataServerReport,
 ): boolean => status === null && members.includes(node) && !missing.includes(node)

@@ -1,5 +1,5 @@
 import { derived, type Finding } from '@restate-preflight/core'
-import { minuteOf, standingOf } from '@restate-preflight/core/host'
+import { formatUtcMinute, standingOf } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 
 /** Why a finding does not count, in words; empty if it does. */
@@ -40,7 +40,7 @@ const waiverText = ({ waiver }: Pick<Finding, 'waiver'>): string => {
   if (waiver === null) return ''
   const { id, reason, owner, ticket, expiresAt } = waiver
   const who = [owner, ticket].filter((part) => part !== null).join(', ')
-  return `until ${minuteOf(expiresAt)} by ${id}: ${reason}${who === '' ? '' : ` (${who})`}`
+  return `until ${formatUtcMinute(expiresAt)} by ${id}: ${reason}${who === '' ? '' : ` (${who})`}`
 }
 
 /** Findings that count first. Within each group, the order of the report is kept, which is by severity. */

@@ -18,7 +18,7 @@ import { differenceAmong, listServeWorkers, wrongClocksAmong } from './fleet/wor
 import { serveGrpcHealth } from './grpc-health.ts'
 import { createApp } from './http/app.ts'
 import { listen, type TlsFiles } from './http/listen.ts'
-import { metricsOf } from './http/metrics.ts'
+import { createMetricsRenderer } from './http/metrics.ts'
 import { type Patience, patienceWith, patientRecords } from './http/patience.ts'
 import { recordsIn } from './http/records.ts'
 import { type LiveCluster, liveClusters } from './live.ts'
@@ -105,7 +105,7 @@ export const serve = async (input: ServeInput): Promise<void> => {
     workers: () => listServeWorkers(members),
     assets,
     explain: (check) => setup.explain(check),
-    metrics: await metricsOf(live, self, input.takePluginErrors, findMaxAgeMs),
+    metrics: await createMetricsRenderer(live, self, input.takePluginErrors, findMaxAgeMs),
     notices: () => noticesOf({ self, receivers, outbox, memory, patience }),
     canWork: () => isConnected,
     isShared,

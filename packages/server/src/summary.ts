@@ -1,5 +1,5 @@
 import { type ClusterState, nodeName, type NodeState } from '@restate-preflight/core'
-import { isCounted, isHiddenByWaiver, secondOf, standingOf } from '@restate-preflight/core/host'
+import { isCounted, isHiddenByWaiver, formatUtcSecond, standingOf } from '@restate-preflight/core/host'
 import { outagesInReport, type Report, type StatusReport, type Verdict } from '@restate-preflight/engine'
 import { type Headline, headlineOf, shortAnswerOf } from '@restate-preflight/reporters'
 import type { LiveCluster } from './live.ts'
@@ -65,7 +65,7 @@ export const summaryOf = (
       report === null
         ? 'not checked yet'
         : isOutdated
-          ? `not checked since ${secondOf(checkedAt)}`
+          ? `not checked since ${formatUtcSecond(checkedAt)}`
           : (change ?? shortAnswerOf(report)),
     outdated: isOutdated,
     changing: change !== null,

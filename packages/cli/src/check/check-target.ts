@@ -9,7 +9,7 @@ import {
 import { type RunFlags, startRun } from '../running/command-run.ts'
 import { deliverSignals } from '../processes/signals.ts'
 import { checkCluster, type CheckClusterInput } from './check-cluster.ts'
-import { waiversOf } from '../plugins/prepare.ts'
+import { loadRunWaivers } from '../plugins/prepare.ts'
 
 /** What `check` and `gate` know once their command line is parsed and their plugins are loaded. */
 export interface CheckRequest extends Pick<CheckClusterInput, 'prepared' | 'tool' | 'policy' | 'earlier'> {
@@ -29,7 +29,7 @@ interface Wait {
 export const checkTarget = async (settings: Settings, request: CheckRequest): Promise<RunResult> => {
   const { loaded, flags, wait, ...input } = request
   const { prepared } = input
-  const waivers = await waiversOf(loaded, settings, prepared.plugins)
+  const waivers = await loadRunWaivers(loaded, settings, prepared.plugins)
   using run = startRun(flags, settings, { prepared, timeoutMs: wait?.forMs ?? settings.timeoutMs })
   const { streams, signal, progress } = run
   const history = flags.record ? await import('../history/recorder.ts') : undefined
@@ -43,7 +43,7 @@ export const checkTarget = async (settings: Settings, request: CheckRequest): Pr
     waivers,
     open: run.open,
     openRecorder: history && (() => history.openRecorder(settings, streams.stderr)),
-    untilPassed: wait && { attemptMs: settings.timeoutMs, onNotPassed },
+    untilPassed: wait && { attemptTimeoutMs: settings.timeoutMs, onNotPassed },
     signal,
     progress,
   })

@@ -18,9 +18,9 @@ import {
   recordFlags,
   releaseFlags,
 } from '../flags/flags.ts'
-import { withTargetFor } from '../connect/with-nodes.ts'
+import { chooseTarget } from '../connect/with-nodes.ts'
 import { outputsForAll, parseOutputs, writeOutput } from '../output/outputs.ts'
-import { prepareForCheck, waiversOf } from '../plugins/prepare.ts'
+import { prepareForCheck, loadRunWaivers } from '../plugins/prepare.ts'
 import { sharePlans } from '../plugins/shared-plans.ts'
 import { readRecording } from '../connect/source.ts'
 
@@ -98,10 +98,10 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     using notices = holdNotices(flags.problems)
     const loaded = await this.readConfig(flags)
     if (flags.all) return await this.checkAll(loaded, flags, argv, notices)
-    const given = this.settingsOfWords(loaded, flags, argv)
+    const given = this.settingsFromArgs(loaded, flags, argv)
     const outputs = parseOutputs(given.output, formatNames)
     const prepared = await prepareForCheck(loaded, given)
-    const settings = flags.from === undefined ? await withTargetFor(prepared.plan, given) : given
+    const settings = flags.from === undefined ? await chooseTarget(prepared.plan, given) : given
     const earlier = flags.since === undefined ? undefined : await readRecording(flags.since)
     const { report, recording } = await checkTarget(settings, {
       loaded,
@@ -110,10 +110,10 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
       tool: this.tool,
       earlier,
     })
-    notices.settle(report.gate.passed)
-    const { publishReport, sayResult } = await import('../reports/write-formats.ts')
+    notices.printUnlessPassed(report.gate.passed)
+    const { publishReport, printResultIfOnlyFiles } = await import('../reports/write-formats.ts')
     const failures = await publishReport(outputs, report, { flags, plugins: prepared.plugins })
-    await sayResult(outputs, report, { flags, failures })
+    await printResultIfOnlyFiles(outputs, report, { flags, failures })
     // Last, because an error must not prevent the reports.
     const file = flags['save-snapshot']
     if (file === undefined) return
@@ -129,14 +129,14 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
   ): Promise<void> {
     const { checkAll, configuredClusters } = await import('../check/all-clusters.ts')
     const settingsOf = (listedCluster?: string) =>
-      this.settingsOfWords(loaded, { ...flags, listedCluster }, words)
-    const settings = this.settingsOfWords(loaded, flags, words)
+      this.settingsFromArgs(loaded, { ...flags, listedCluster }, words)
+    const settings = this.settingsFromArgs(loaded, flags, words)
     const outputs = outputsForAll(parseOutputs(settings.output, formatNames), allClustersFormatNames)
     const prepareCluster = sharePlans(loaded, (own) => prepareForCheck(loaded, own))
     const clusters = []
     for (const own of configuredClusters(loaded).map(settingsOf))
       clusters.push({ settings: own, prepared: await prepareCluster(own) })
-    const waivers = await waiversOf(loaded, settings, clusters[0]?.prepared.plugins ?? [])
+    const waivers = await loadRunWaivers(loaded, settings, clusters[0]?.prepared.plugins ?? [])
     using run = startRun(flags, settings, { prepared: null, settingsOf })
     const { streams, signal, progress } = run
     const history = flags.record ? await import('../history/recorder.ts') : undefined
@@ -149,12 +149,13 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
       openRecorder: history && ((settings) => history.openRecorder(settings, streams.stderr)),
     })
     progress.done()
-    notices.settle(report.exitCode === 0)
+    notices.printUnlessPassed(report.exitCode === 0)
     process.exitCode = report.exitCode
-    const { sayUnwritten, sayResult, writeAllClusters } = await import('../reports/write-formats.ts')
+    const { printWriteErrors, printResultIfOnlyFiles, writeAllClusters } =
+      await import('../reports/write-formats.ts')
     const completed = run.completed(report)
     const failures = await writeAllClusters(outputs, completed, { flags, stdout: streams.stdout })
-    await sayResult(outputs, completed, { flags, failures })
-    sayUnwritten(failures, streams.stderr)
+    await printResultIfOnlyFiles(outputs, completed, { flags, failures })
+    printWriteErrors(failures, streams.stderr)
   }
 }

@@ -36,7 +36,7 @@ export default class ChecksList extends PreflightCommand {
     const { flags, argv } = await this.parse(ChecksList)
     const loaded = await this.readConfig(flags)
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
-    const settings = this.settingsOfWords(loaded, flags, argv)
+    const settings = this.settingsFromArgs(loaded, flags, argv)
     // For a named profile, the list has the checks that it runs.
     const { plan, plugins } = await prepare(loaded, settings, { all: argv[0] !== settings.profile })
     const rows = plan.planned

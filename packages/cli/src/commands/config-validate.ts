@@ -4,7 +4,7 @@ import { PreflightCommand } from '../running/base-command.ts'
 import { validConfig } from '../plugins/config-problems.ts'
 import { configFlags } from '../flags/flags.ts'
 import { policyWords } from '../settings/policy-words.ts'
-import { prepare, waiversOf } from '../plugins/prepare.ts'
+import { prepare, loadRunWaivers } from '../plugins/prepare.ts'
 import { keepStdoutForOutput } from '../output/standard-streams.ts'
 
 export default class ConfigValidate extends PreflightCommand {
@@ -25,7 +25,7 @@ export default class ConfigValidate extends PreflightCommand {
     // A required option may only be set for each cluster.
     const settings = this.settingsFrom(loaded, { cluster: selected.cluster ?? selected.clusterNames[0] })
     const { plugins, plan } = await prepare(loaded, settings, { forStep: true })
-    const waivers = await waiversOf(loaded, settings, plugins)
+    const waivers = await loadRunWaivers(loaded, settings, plugins)
     const { planned } = plan
     const checks = plugins.flatMap((plugin) => plugin.checks).length
     this.log(

@@ -53,7 +53,7 @@ const withoutNodeChecks = (settings: Settings): Settings => ({
  * The settings for a run of these checks. Only the nodes can show whether one of them may stop.
  * @throws PreflightError RP1047
  */
-export const withTargetFor = async (
+export const chooseTarget = async (
   { planned }: Plan,
   settings: Settings,
   { waits = false }: { readonly waits?: boolean } = {},

@@ -3,7 +3,7 @@ import { printable } from '@restate-preflight/reporters/formats'
 /** The notices of a quiet run. They are printed when it is disposed, unless the run has passed. */
 export interface HeldNotices extends Disposable {
   /** Call it before the report is printed. */
-  settle(hasPassed: boolean): void
+  printUnlessPassed(hasPassed: boolean): void
 }
 
 const printed = new Set<string>()
@@ -34,7 +34,7 @@ export const holdNotices = (isQuiet: boolean): HeldNotices => {
   let isSilenced = false
   if (isQuiet) held = new Set()
   return {
-    settle: (hasPassed) => {
+    printUnlessPassed: (hasPassed) => {
       isSilenced = hasPassed
       if (!hasPassed) releaseNotices()
     },

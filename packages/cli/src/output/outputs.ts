@@ -45,7 +45,7 @@ export const parseOutputs = <const Format extends string>(
  * Whether `--watch` prints JSON lines.
  * @throws PreflightError RP1007 if they should be written to a file, which would be replaced each time.
  */
-export const watchesAsJson = (outputs: readonly Output<string>[]): boolean => {
+export const isJsonWatch = (outputs: readonly Output<string>[]): boolean => {
   const written = outputs.find(({ file }) => file !== null)
   if (written !== undefined)
     throw new PreflightError(

@@ -171,7 +171,7 @@ const waiversAt = ({ directory, origin }: LoadedConfig, { waivers }: Settings) =
  * The waivers; undefined if there is no waiver file.
  * @throws PreflightError RP1013 or RP1014.
  */
-export const waiversOf = async (
+export const loadRunWaivers = async (
   loaded: LoadedConfig,
   settings: Settings,
   plugins: readonly Plugin[],

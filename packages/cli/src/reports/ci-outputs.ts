@@ -5,7 +5,7 @@ import { orNotWritten } from '@restate-preflight/core/host'
 import type { CommandRun } from '../running/command-run.ts'
 import { type Output, writeOutput, writeReport } from '../output/outputs.ts'
 import type { StreamTraits } from '../output/streams.ts'
-import { sayUnwritten } from './write-formats.ts'
+import { printWriteErrors } from './write-formats.ts'
 
 /** The formats of a command that judges, but runs no checks. The default comes first. */
 export const ciFormatNames = ['pretty', 'json', 'junit', 'markdown', 'github'] as const
@@ -37,7 +37,7 @@ export const finishForCi = async <Report extends object>(
       if (format === 'github' && summary !== '')
         orNotWritten(summary, () => appendFileSync(summary, ciFormats.markdown(ci(report))))
     } catch (error) {
-      sayUnwritten([error], run.streams.stderr)
+      printWriteErrors([error], run.streams.stderr)
     }
   }
 }

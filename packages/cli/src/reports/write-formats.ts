@@ -33,7 +33,7 @@ export const publishReport = async (
   const { stdout, stderr } = standardStreams(context.flags['no-color'])
   process.exitCode = report.gate.exitCode
   const failures = await writeFormats(outputs, report, { ...context, stdout, env: process.env })
-  sayUnwritten(failures, stderr)
+  printWriteErrors(failures, stderr)
   return failures
 }
 
@@ -69,7 +69,7 @@ export const isShown = ({ file }: Output<string>): boolean =>
   file === null || file === '/dev/stdout' || file === '/dev/stderr'
 
 /** If all outputs are files, prints the problems of a run that has not passed, its result and the files. With `-q`, a pass prints nothing. */
-export const sayResult = async (
+export const printResultIfOnlyFiles = async (
   outputs: readonly Output<string>[],
   report: Report | AllClustersReport,
   { flags, failures }: { readonly flags: OutputFlags; readonly failures: readonly unknown[] },
@@ -102,7 +102,7 @@ const writeEach = async <Format extends string>(
 }
 
 /** Reports the formats that could not be written. This only changes the exit code if it would be 0. */
-export const sayUnwritten = (failures: readonly unknown[], stderr: StreamTraits): void => {
+export const printWriteErrors = (failures: readonly unknown[], stderr: StreamTraits): void => {
   for (const failure of failures) {
     process.exitCode ||= chooseErrorExitCode(failure)
     process.stderr.write(formatCommandError(failure, [], stderr))

@@ -92,7 +92,7 @@ export abstract class PreflightCommand extends Command {
    * The settings of this run, if arguments name a profile and checks.
    * @throws PreflightError RP1003, RP1004, RP1006 or RP1007.
    */
-  protected settingsOfWords(config: LoadedConfig, flags: Flags, words: readonly unknown[]): Settings {
+  protected settingsFromArgs(config: LoadedConfig, flags: Flags, words: readonly unknown[]): Settings {
     const { profile, select } = meaningOfWords(words.map(String), profileNames(config.config))
     const selected = [...(flags.select ?? []), ...select]
     return this.settingsFrom(

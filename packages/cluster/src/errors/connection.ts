@@ -1,5 +1,5 @@
 import { errorRecord, type ErrorCode, type ErrorRecord } from '@restate-preflight/core'
-import { codeOf, errorCodes, messageOf, secondOf } from '@restate-preflight/core/host'
+import { codeOf, errorCodes, messageOf, formatUtcSecond } from '@restate-preflight/core/host'
 import type { Instant } from '@restate-preflight/core/model'
 
 /** The stage of a connection attempt. */
@@ -137,7 +137,8 @@ const certificateDetails: { readonly [Code in ErrorCode]?: (certificate: SeenCer
   RP2202: ({ issuer }) => `it was issued by "${issuer.slice(0, 100)}"`,
   RP2203: ({ hosts }) =>
     hosts === '' ? 'it names no host' : `it is for "${hosts.replaceAll('"', '').slice(0, 200)}"`,
-  RP2204: ({ validFrom, validTo }) => `it is valid from ${secondOf(validFrom)} to ${secondOf(validTo)}`,
+  RP2204: ({ validFrom, validTo }) =>
+    `it is valid from ${formatUtcSecond(validFrom)} to ${formatUtcSecond(validTo)}`,
 }
 
 const codes: readonly (Explanation & { readonly pattern: RegExp })[] = [

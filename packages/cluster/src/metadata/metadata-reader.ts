@@ -19,7 +19,7 @@ import { createMeter } from '../transport/meter.ts'
 import type { Reply } from '../transport/reply.ts'
 import type { CallContext } from '../transport/session.ts'
 import type { Secrets } from './content.ts'
-import { readOf, unread, type MetadataRead } from './read.ts'
+import { toMetadataRead, unread, type MetadataRead } from './read.ts'
 
 /** A registered node, or one that answered. */
 export interface ReaderNode extends MetadataNode {
@@ -104,7 +104,7 @@ export const readerOf = (
     const found = await findValue(asked.key, asked.patienceMs)
     // The error of the node is more informative than the failed read.
     if (found.via === null && silence !== null) return unread(asked, null, silence)
-    return readOf(asked, found.via === null ? null : nodeOfRoute(found.via), found.reply)
+    return toMetadataRead(asked, found.via === null ? null : nodeOfRoute(found.via), found.reply)
   }
   const throughLeader = async (asked: MetadataRequest) => {
     const { direct } = routesAmong(own, true)
@@ -116,7 +116,7 @@ export const readerOf = (
       const leader = nodes.find(({ key, error }) => named.includes(key) && error !== null)
       return unread(asked, leader ?? null, silence ?? leader?.error ?? errorRecord('RP4003'))
     }
-    return readOf(asked, nodeOfRoute(direct), await readStored(direct, asked.key, call))
+    return toMetadataRead(asked, nodeOfRoute(direct), await readStored(direct, asked.key, call))
   }
   const throughNode = async (
     asked: MetadataRequest,
@@ -127,12 +127,12 @@ export const readerOf = (
     if (node.error !== null) return unread(asked, node, node.error)
     switch (at) {
       case 'linearizable':
-        return readOf(asked, node, await readStored(contact.proxy, key, call))
+        return toMetadataRead(asked, node, await readStored(contact.proxy, key, call))
       case 'leader':
-        return readOf(asked, node, await readStored(contact.direct, key, call))
+        return toMetadataRead(asked, node, await readStored(contact.direct, key, call))
       case 'cached': {
         if (!isCachedKey(key)) throw new Error(`nodes do not cache ${key}`)
-        const read = readOf(asked, node, await readCached(contact, key, call))
+        const read = toMetadataRead(asked, node, await readCached(contact, key, call))
         if (read.status !== 'present' || read.content.notUnpacked === undefined || node.ident === null)
           return read
         // A cache has no entry with a version, but the node reports it.

@@ -16,13 +16,13 @@ export type MetadataRead = {
 )
 
 /** Converts a reply to the final result. */
-export const readOf = (
+export const toMetadataRead = (
   asked: Asked,
   node: MetadataNode | null,
   reply: Reply<VersionedValue | undefined>,
 ): MetadataRead => {
   if (!reply.ok) return unread(asked, node, reply.error, reply.gaveUpAt)
-  const reading = { ...readingOf(asked, node), readAt: reply.readAt, tookMs: reply.tookMs }
+  const reading = { ...describeRequest(asked, node), readAt: reply.readAt, tookMs: reply.tookMs }
   if (reply.value === undefined) return { reading, status: 'absent' }
   const { bytes, version } = reply.value
   const stored = asked.at === 'cached' ? undefined : (version?.value ?? 0)
@@ -40,11 +40,11 @@ export const unread = (
   node: MetadataNode | null,
   error: ErrorRecord = errorRecord('RP6004'),
   readAt: Instant | null = null,
-): MetadataRead => ({ reading: { ...readingOf(asked, node), readAt }, status: 'unread', error })
+): MetadataRead => ({ reading: { ...describeRequest(asked, node), readAt }, status: 'unread', error })
 
 type Asked = Pick<MetadataReading, 'key' | 'at'> & { readonly secrets?: Secrets }
 
-const readingOf = ({ key, at }: Asked, node: MetadataNode | null): MetadataReading => ({
+const describeRequest = ({ key, at }: Asked, node: MetadataNode | null): MetadataReading => ({
   key,
   at,
   node: node === null ? null : { key: node.key, name: node.name, address: node.address },

@@ -18,9 +18,9 @@ export type JournalEntries =
     >)
   | Exclude<JournalRead, { readonly kind: 'read' }>
 
-export const withoutJournals = 'Restate shows journals only since 1.7'
+export const noJournalsReason = 'Restate shows journals only since 1.7'
 
-export const entriesIn = (rows: readonly EntryRow[]): JournalEntries => {
+export const parseJournalRows = (rows: readonly EntryRow[]): JournalEntries => {
   const sorted = rows.toSorted((a, b) => a.index - b.index)
   if (sorted.length === 0 || sorted.some(({ entry_type }) => entry_type === 'Command: Output'))
     return { kind: 'ended' }
@@ -28,7 +28,7 @@ export const entriesIn = (rows: readonly EntryRow[]): JournalEntries => {
   for (const { index, entry_type: name, raw } of sorted) {
     const type = entryTypes.get(name)
     if (type === undefined) return unreadable(`the journal has an entry of the unknown type "${name}"`)
-    if (raw === undefined) return unreadable(withoutJournals)
+    if (raw === undefined) return unreadable(noJournalsReason)
     if (index !== frames.length) return unreadable('the journal was not read completely')
     frames.push({ type, body: Buffer.from(raw, 'hex') })
   }

@@ -6,7 +6,7 @@ import { rowsOf } from '../admin/read-services.ts'
 import type { Candidate } from '../deployments/candidate.ts'
 import { findAdminEndpoint, type AdminOptions } from '../deployments/with-deployment-facts.ts'
 import { openCopy } from './copy.ts'
-import { entriesIn, type EntryRow, withoutJournals } from './entries.ts'
+import { parseJournalRows, type EntryRow, noJournalsReason } from './entries.ts'
 import { replayQueries } from './queries.ts'
 import { requestBody, type Start } from './request.ts'
 import { idPattern, type SeedInput, seedsOf } from './seeds.ts'
@@ -51,7 +51,7 @@ export const openReplayer = async (
   const listed = new Map<string, Listed>()
 
   const whyUnreadable = ({ protocol, entries, bytes }: Listed): string | undefined => {
-    if (!hasJournals) return withoutJournals
+    if (!hasJournals) return noJournalsReason
     if (protocol < 5 || protocol > 7) return `version ${protocol} of the service protocol is not supported`
     if (entries > limit.entries)
       return `the journal has more than ${limit.entries.toLocaleString('en')} entries`
@@ -75,7 +75,7 @@ export const openReplayer = async (
     const origins = await originsOf(calls)
     return new Map(
       calls.map((call): readonly [string, JournalRead] => {
-        const entries = entriesIn(byCall.get(call.id) ?? [])
+        const entries = parseJournalRows(byCall.get(call.id) ?? [])
         if (entries.kind !== 'read') return [call.id, entries]
         const { frames, steps, hasFailure, hasFiredTimer } = entries
         const replay = (count: number, seed: bigint) =>

@@ -1,4 +1,4 @@
-import { secondOf } from '../model/instant.ts'
+import { formatUtcSecond } from '../model/instant.ts'
 import { commandOf, draftOf, toAction, type Action, type ActionDraft } from '../steps/action.ts'
 import { type Command, isLiteral } from '../steps/command.ts'
 import { listRanges } from '../steps/list-ranges.ts'
@@ -159,7 +159,9 @@ const fillText = (text: string, valuesOf: Values, nameOf: NameOf): string =>
       if (values === undefined) return found
       if (one !== undefined && many !== undefined) return values.length === 1 ? one : many
       if (values.length === 0) return 'none'
-      const words = listed(values.map((value) => (instant.test(value) ? secondOf(value) : nameOf(value))))
+      const words = listed(
+        values.map((value) => (instant.test(value) ? formatUtcSecond(value) : nameOf(value))),
+      )
       // A quoted error can end with a period of its own.
       return text[at + found.length] === '.' ? words.replace(/\.$/, '') : words
     },

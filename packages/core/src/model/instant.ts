@@ -4,7 +4,7 @@ import type { Instant } from './index.ts'
 export const instantOf = (ms: number): Instant => new Date(ms).toISOString()
 
 /** `2026-12-01 18:00 UTC`. */
-export const minuteOf = (instant: Instant): string => `${instant.slice(0, 16).replace('T', ' ')} UTC`
+export const formatUtcMinute = (instant: Instant): string => `${instant.slice(0, 16).replace('T', ' ')} UTC`
 
 /** `2026-12-01 18:00:12 UTC`, for times that are compared with logs. */
-export const secondOf = (instant: Instant): string => `${instant.slice(0, 19).replace('T', ' ')} UTC`
+export const formatUtcSecond = (instant: Instant): string => `${instant.slice(0, 19).replace('T', ' ')} UTC`

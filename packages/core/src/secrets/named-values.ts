@@ -118,9 +118,10 @@ const readJoint = (text: string, name: Name): Joint | null => {
 }
 
 /** How much of a text decides about a name or a value. The limit keeps the time linear. */
-const maxLook = 120
+const maxContextLength = 120
 
-const readBefore = (text: string, { start }: Name): string => text.slice(Math.max(0, start - maxLook), start)
+const readBefore = (text: string, { start }: Name): string =>
+  text.slice(Math.max(0, start - maxContextLength), start)
 
 /** What a name says about its value in this place; null if nothing. */
 const judgeName = (text: string, name: Name, joint: Joint): NameKind | null => {
@@ -160,7 +161,7 @@ const judgeSpace = (text: string, kind: NameKind, { valueAt }: Joint): NameKind 
 }
 
 const readSecret = (text: string, kind: NameKind, name: Name, joint: Joint): Span | null => {
-  const rest = text.slice(joint.valueAt, joint.valueAt + maxLook)
+  const rest = text.slice(joint.valueAt, joint.valueAt + maxContextLength)
   if (isNoValue(rest, kind, joint, readBefore(text, name))) return null
   const read = (within: string, start: number): Span => readValue(within, start, kind, name, joint)
   const { start, end } = read(rest, 0)

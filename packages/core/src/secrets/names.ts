@@ -20,7 +20,7 @@ export type NameKind =
 
 /** The last word of a name says what its value is. Returns null for an ordinary name, such as `max_tokens`. */
 export const classifyName = (name: string): NameKind | null => {
-  const end = name.slice(-maxName)
+  const end = name.slice(-maxNameLength)
   if (!hasStem.test(end)) return null
   const words = splitName(end)
   while (words.length > 1 && formOfValue.test(words.at(-1) ?? '')) words.pop()
@@ -41,7 +41,7 @@ export const stems =
 const hasStem = new RegExp(stems, 'i')
 
 /** Real names are short. */
-const maxName = 100
+const maxNameLength = 100
 
 const keyUses =
   'api|access|private|secret|identity|signing|encryption|shared|account|master|client|ssl|tls|ssh|hmac|auth|session|license|subscription|routing|(?:key|trust)store'

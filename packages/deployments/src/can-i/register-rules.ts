@@ -16,7 +16,7 @@ import { killedCalls } from './retries.ts'
 import { type DeploymentRule, type Objection, outage, unreadObjection } from './ruling.ts'
 import { lostSettings } from './settings.ts'
 import { callersUnseen } from './unseen-callers.ts'
-import { callerName, callersText, together } from './uses.ts'
+import { callerName, describeCallers, mergeCallers } from './uses.ts'
 import { registryLost, separateServers } from './registry-lost.ts'
 import { registryFull } from './registry-size.ts'
 
@@ -107,14 +107,14 @@ const withVictims = (
 ): readonly Objection[] =>
   changes.flatMap(
     ({ consequence, targets, change, details, step, affects, affectsWaiting }): readonly Objection[] => {
-      const callers = together(targets.flatMap((target) => uses.get(target) ?? []).filter(affects))
+      const callers = mergeCallers(targets.flatMap((target) => uses.get(target) ?? []).filter(affects))
       const count = affectsWaiting ? countOf(targets.flatMap((target) => waiting.get(target) ?? [])) : 0
       const victims = [...callers.map(callerName), ...(count === 0 ? [] : [counted(count, 'waiting call')])]
       if (victims.length === 0) return []
       return [
         {
           reason: `${change}, which ${verb} break ${shortList(victims)}`,
-          details: [...(callers.length === 0 ? [] : [callersText(callers)]), ...details],
+          details: [...(callers.length === 0 ? [] : [describeCallers(callers)]), ...details],
           consequence,
           callers,
           steps: [step],

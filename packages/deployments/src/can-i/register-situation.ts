@@ -18,7 +18,7 @@ import { type BreakingChange, breakingChanges } from './breaking-changes.ts'
 import { handlerPairs, type Pair, pairsOf, signsOfOtherCode } from './changes.ts'
 import { type CheckResults, type CustomChecks, runCustomChecks } from './custom-checks.ts'
 import { type PlannedOptions, registryAfter } from './registry-after.ts'
-import { type Use, usesIn } from './uses.ts'
+import { type Use, findRecentCallers } from './uses.ts'
 
 export interface RegisterQuestion extends CustomChecks {
   readonly step: 'register'
@@ -132,7 +132,7 @@ export const registerSituation = (snapshot: Snapshot, question: RegisterQuestion
         callerSdks,
       }),
     ),
-    uses: usesIn(snapshot, usedWithinMs),
+    uses: findRecentCallers(snapshot, usedWithinMs),
     usedWithinMs,
     custom: judgeStep(question.checks, after ?? snapshot, {
       kind: 'register',

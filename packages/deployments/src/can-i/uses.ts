@@ -13,7 +13,10 @@ export interface Use extends Omit<Caller, 'lastSeconds'> {
  * Who has called within the window, by handler: `Cart/add`. A subscription counts as long as it exists, and a service that was removed
  * does not.
  */
-export const usesIn = (snapshot: Snapshot, windowMs: number): ReadonlyMap<string, readonly Use[]> => {
+export const findRecentCallers = (
+  snapshot: Snapshot,
+  windowMs: number,
+): ReadonlyMap<string, readonly Use[]> => {
   const { handlers = [], openCallers = [] } = valueOf(snapshot, facts.outcomes) ?? {}
   const subscriptions = valueOf(snapshot, facts.subscriptions)
   const existing = new Map<Use['kind'], ReadonlySet<string | null> | undefined>([
@@ -32,7 +35,7 @@ export const usesIn = (snapshot: Snapshot, windowMs: number): ReadonlyMap<string
   return new Map(
     [...byHandler].map(([target, own]) => [
       target,
-      together(own.flatMap(({ callers }): readonly Use[] => callers)).filter(isCurrent),
+      mergeCallers(own.flatMap(({ callers }): readonly Use[] => callers)).filter(isCurrent),
     ]),
   )
 }
@@ -41,7 +44,7 @@ const namesOf = (all: readonly { readonly name: string }[] | undefined): Readonl
   all && new Set(all.map(({ name }) => name))
 
 /** One entry for each caller. The most recent one comes first. */
-export const together = (uses: readonly Use[]): readonly Use[] =>
+export const mergeCallers = (uses: readonly Use[]): readonly Use[] =>
   [...Map.groupBy(uses, ({ kind, name }) => `${kind} ${name}`).values()]
     .map((own) =>
       own.reduce((sum, { count, lastSeconds }) => ({
@@ -62,12 +65,12 @@ export const callerName = ({ kind, name }: Use): string => {
 const maxCallers = 10
 
 /** `Callers: the service Checkout (75 calls, the last 1 s ago).` */
-export const callersText = (uses: readonly Use[]): string => {
-  const callers = uses.map((use) => `${callerName(use)} (${callsText(use)})`)
+export const describeCallers = (uses: readonly Use[]): string => {
+  const callers = uses.map((use) => `${callerName(use)} (${describeActivity(use)})`)
   return `${agree(uses.length, 'Caller', 'Callers')}: ${list(firstOf(callers, maxCallers))}.`
 }
 
-const callsText = ({ count, lastSeconds }: Use): string =>
+const describeActivity = ({ count, lastSeconds }: Use): string =>
   lastSeconds === null
     ? 'no recent event'
     : `${counted(count, 'call')}, ${agree(count, '', 'the last ')}${elapsed(lastSeconds * 1_000)} ago`

@@ -19,12 +19,12 @@ export const changedStepText = (
 export const stepText = (step: JournalStep): string => {
   const { kind, name } = step
   if (name === null) return kindNames[kind]
-  const short = name.length > maxName ? `${name.slice(0, maxName)}…` : name
+  const short = name.length > maxNameLength ? `${name.slice(0, maxNameLength)}…` : name
   if (hasTarget(step)) return `${kindNames[kind]} to ${short}`
   return kind === 'run' ? `the run "${short}"` : `${kindNames[kind].replace(/^an? /, 'the ')} "${short}"`
 }
 
-const maxName = 80
+const maxNameLength = 80
 
 const hasTarget = ({ kind }: JournalStep): boolean => kind === 'call' || kind === 'send'
 

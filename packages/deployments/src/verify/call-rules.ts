@@ -2,7 +2,7 @@
 import { agree, counted, preflight } from '@restate-preflight/core'
 import { describeStoreWeakness } from '@restate-preflight/core/host'
 import type { ReleaseEvidence, ReleaseRule } from './evidence.ts'
-import { doesNotWork, doesWorse, listHandlerNames } from './release-words.ts'
+import { describeFailingCalls, describeRegression, listHandlerNames } from './release-words.ts'
 import { overlapCallsOf } from './rollout.ts'
 import { failed, inconclusive, sameRelease } from './rulings.ts'
 
@@ -13,8 +13,8 @@ export const handlerIsBroken: ReleaseRule = (evidence) => {
   const broken = verdicts.filter((_, index) => [...worse, ...failing].some((one) => one === handlers[index]))
   if (broken.length === 0 || nodeIsWeak(evidence) !== undefined) return undefined
   return worse.length > 0
-    ? failed('does-worse', doesWorse(worse, release), { broken, hasWorked: true })
-    : failed('does-not-work', doesNotWork(failing), { broken, hasWorked: false })
+    ? failed('does-worse', describeRegression(worse, release), { broken, hasWorked: true })
+    : failed('does-not-work', describeFailingCalls(failing), { broken, hasWorked: false })
 }
 
 /** A slow node delays the calls of any code, so a rollback would not help. */

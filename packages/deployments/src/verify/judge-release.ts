@@ -1,5 +1,5 @@
 import { type ErrorRecord, type FactDefinition, facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { actionsFor, factOf, secondOf, toAction } from '@restate-preflight/core/host'
+import { actionsFor, factOf, formatUtcSecond, toAction } from '@restate-preflight/core/host'
 import type { Instant } from '@restate-preflight/core/model'
 import type { AwaitedRollout } from './awaited-rollout.ts'
 import {
@@ -27,7 +27,7 @@ import { inheritanceIn } from './inheritance.ts'
 import { passed, wasSuperseded } from './pass.ts'
 import { rateWarnings } from './rate-changes.ts'
 import { rateHint } from './rate.ts'
-import { noteComparisonLimits, unseenNotes } from './release-words.ts'
+import { noteComparisonLimits, noteUnseenHandlers } from './release-words.ts'
 import type { ServiceRelease } from './release.ts'
 import { withRollback } from './rollback.ts'
 import {
@@ -145,7 +145,7 @@ export const unregisteredResult = (
 ): ReleaseResult => ({
   ...nothingSeen,
   rule: 'not-registered',
-  because: `${word === null ? 'nothing was' : `${word} was not`} registered since ${since === undefined ? 'the run began' : secondOf(since)}`,
+  because: `${word === null ? 'nothing was' : `${word} was not`} registered since ${since === undefined ? 'the run began' : formatUtcSecond(since)}`,
   notes,
   nextSteps: [
     ...steps,
@@ -186,7 +186,7 @@ const resultOf = (
 ): ReleaseResult => {
   const { snapshot, release, verdicts, handlers, isSuperseded } = evidence
   const inheritance = inheritanceIn(verdicts)
-  const common = [...downtimeNotes(evidence), ...inheritance.notes, ...unseenNotes(evidence)]
+  const common = [...downtimeNotes(evidence), ...inheritance.notes, ...noteUnseenHandlers(evidence)]
   const open = valueOf(snapshot, facts.invocations)?.open ?? []
   const isOver = isSuperseded && open.every(({ deployment }) => deployment !== release.deployment.id)
   const seen = {

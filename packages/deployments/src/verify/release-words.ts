@@ -1,6 +1,6 @@
 import { agree, facts, list, valueOf } from '@restate-preflight/core'
-import { describeCalls, handlerKey, retainsCalls, secondOf } from '@restate-preflight/core/host'
-import { sampleText, shortList } from '@restate-preflight/engine/parts'
+import { describeCalls, handlerKey, retainsCalls, formatUtcSecond } from '@restate-preflight/core/host'
+import { noteSampling, shortList } from '@restate-preflight/engine/parts'
 import { callsThat } from '../calls-text.ts'
 import type { ReleaseEvidence } from './evidence.ts'
 import type { ServiceRelease } from './release.ts'
@@ -11,10 +11,10 @@ type Place = Pick<VerifiedHandler, 'service' | 'handler'>
 
 export const listHandlerNames = (places: readonly Place[]): string => shortList(places.map(handlerKey))
 
-export const doesWorse = (worse: readonly VerifiedHandler[], { since }: ServiceRelease): string => {
+export const describeRegression = (worse: readonly VerifiedHandler[], { since }: ServiceRelease): string => {
   const services = [...new Set(worse.map(({ service }) => service))]
   if (since !== undefined)
-    return `${shortList(services)} ${agree(services.length, 'does', 'do')} worse than before ${secondOf(since)}`
+    return `${shortList(services)} ${agree(services.length, 'does', 'do')} worse than before ${formatUtcSecond(since)}`
   const revision = worse[0]?.after.revision ?? NaN
   return agree(
     services.length,
@@ -23,7 +23,7 @@ export const doesWorse = (worse: readonly VerifiedHandler[], { since }: ServiceR
   )
 }
 
-export const doesNotWork = (failing: readonly VerifiedHandler[]): string => {
+export const describeFailingCalls = (failing: readonly VerifiedHandler[]): string => {
   const isAll = failing.every(({ after }) => after.failed === after.calls)
   const verb = failing.some(({ after }) => after.errors !== 0) ? 'fail' : 'are late'
   return `${isAll ? 'all' : 'many'} calls to ${listHandlerNames(failing)} ${verb}${failing.every(hasFailedBefore) ? ', and the previous revision failed too' : ''}`
@@ -39,7 +39,7 @@ export const nameReleaseAndBaseline = (
     handlers.reduce((sum, { service, after }) => sum + (service === name ? after.calls : 0), 0)
   const busiestFirst = deployment.services.toSorted((a, b) => callsOf(b) - callsOf(a))
   const subject = isOne ? only.name : `the deployment of ${shortList(busiestFirst)}`
-  if (since !== undefined) return { subject, earlier: `before ${secondOf(since)}` }
+  if (since !== undefined) return { subject, earlier: `before ${formatUtcSecond(since)}` }
   return isOne
     ? { subject: `${subject}, revision ${only.revision},`, earlier: `revision ${only.earlierRevision}` }
     : { subject, earlier: 'the one before' }
@@ -72,7 +72,7 @@ export const noteComparisonLimits = ({
 }
 
 /** Names each handler whose calls were not seen, and the reason. */
-export const unseenNotes = ({
+export const noteUnseenHandlers = ({
   snapshot,
   release: { deployment },
   handlers,
@@ -88,7 +88,7 @@ export const unseenNotes = ({
       )
       .filter((key) => !seen.has(key))
   const [idle, unretained] = [unseen(true), unseen(false)]
-  const sample = sampleText(snapshot)
+  const sample = noteSampling(snapshot)
   return [
     ...sample,
     ...(idle.length === 0

@@ -1,5 +1,5 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { minuteOf } from '@restate-preflight/core/host'
+import { formatUtcMinute } from '@restate-preflight/core/host'
 import type { JudgedCheck } from '../judge/judged-check.ts'
 import { findingsOf } from './findings.ts'
 import { findResultWaiver } from './waived-results.ts'
@@ -53,7 +53,7 @@ const useOf = (
     }
   }
   if (isExpired(waiver, snapshot.endedAt))
-    return { waiver, state: 'expired', because: `expired at ${minuteOf(waiver.expiresAt)}` }
+    return { waiver, state: 'expired', because: `expired at ${formatUtcMinute(waiver.expiresAt)}` }
   const [outgrown] = cover.outgrown(waiver)
   if (outgrown !== undefined) return { waiver, state: 'outgrown', because: outgrown }
   if (cover.isMatched(waiver)) return activeUse(waiver, snapshot.endedAt)

@@ -47,7 +47,7 @@ export interface RunInput {
 
 export interface UntilPassed {
   /** The time limit of each attempt, in milliseconds. */
-  readonly attemptMs: number
+  readonly attemptTimeoutMs: number
   /** Called after each attempt that did not pass, with whether anything has changed since the previous one. */
   readonly onNotPassed: (report: Report, hasChanged: boolean) => void
 }

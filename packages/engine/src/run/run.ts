@@ -25,7 +25,7 @@ const run = async (input: RunInput): Promise<RunResult> => {
   const decide =
     input.untilPassed === undefined
       ? decideReport(input)
-      : untilPassed(() => decideReport(input), input.untilPassed.attemptMs)
+      : untilPassed(() => decideReport(input), input.untilPassed.attemptTimeoutMs)
   const watchesUploads = input.plan.planned.some(
     ({ check }) => check.tags.includes('snapshots') && neededFacts([check]).includes(facts.memberReads),
   )

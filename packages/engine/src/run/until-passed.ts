@@ -13,18 +13,18 @@ export interface NotPassed {
 }
 
 /**
- * The decision of `gate --wait`: repeats attempts of at most `attemptMs` until the gate passes or the run is aborted, and ends with the last
+ * The decision of `gate --wait`: repeats attempts of at most `attemptTimeoutMs` until the gate passes or the run is aborted, and ends with the last
  * complete one. Pauses get longer while nothing changes.
  */
 export const untilPassed = <Result extends RunResult, Progress>(
   newAttempt: () => Decide<Result, Progress>,
-  attemptMs: number,
+  attemptTimeoutMs: number,
 ): Decide<Result, Progress | NotPassed> =>
   repeatUntil<Result, Progress | NotPassed>({
     attempt: (previous) => {
       const attempt = newAttempt()
       return (timeline, now) => {
-        const next = within(timeline.startedMs + attemptMs, attempt, timeline, now)
+        const next = within(timeline.startedMs + attemptTimeoutMs, attempt, timeline, now)
         // An aborted attempt is incomplete, so the previous one is more useful.
         const isIncomplete = next.kind === 'done' && now.isAborted && next.result.report.run.aborted
         return isIncomplete && previous !== undefined ? done(previous.result) : next

@@ -14,7 +14,7 @@ import {
 import {
   collectedAt,
   ofCluster,
-  secondOf,
+  formatUtcSecond,
   withEarlierSnapshot,
   withFacts,
 } from '@restate-preflight/core/host'
@@ -74,6 +74,6 @@ const prepareComparison = derived(
 
 /** In one sentence. */
 export const describeComparison = ({ history, runAt, error }: HistoryComparison): string => {
-  if (error === null) return `Compared with the run of ${secondOf(runAt ?? '')} in ${history}.`
+  if (error === null) return `Compared with the run of ${formatUtcSecond(runAt ?? '')} in ${history}.`
   return `Not compared with the history: ${error.message.replace(/\.$/u, '')} (${error.code}).`
 }

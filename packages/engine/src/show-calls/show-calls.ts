@@ -21,7 +21,7 @@ import {
 import type { AdminApi } from '@restate-preflight/core/model'
 import { abortCause } from '../abort-cause.ts'
 import { reportSchemaVersion } from '../report/report.ts'
-import { sampleText } from '../report/scope/services.ts'
+import { noteSampling } from '../report/scope/services.ts'
 import { exitCodes, signalExitCode } from '../report/verdict.ts'
 import { fullRequest } from '../run/decide/requests.ts'
 import { everyRunReads, type SnapshotSource } from '../source.ts'
@@ -67,7 +67,7 @@ export const showCalls = async (places: readonly CallPlace[], input: CallsInput)
     ...emptyReport(snapshot, null, input),
     traffic: { ...all, handlerCount: handlers.length, handlers, services },
     openCalls: only === undefined ? null : savedOpenCalls(snapshot, only),
-    notes: [...sampleText(snapshot), ...retentionNotes(handlers), ...unusedLimitNotes(snapshot)],
+    notes: [...noteSampling(snapshot), ...retentionNotes(handlers), ...unusedLimitNotes(snapshot)],
     nextSteps: source.live ? stepsFor(handlers[0], only !== undefined) : [],
   }
   if (only === undefined || only.open === 0 || !source.live) return report

@@ -1,4 +1,4 @@
-import { dayMs, minuteOf, periodText } from '@restate-preflight/core/host'
+import { dayMs, formatUtcMinute, periodText } from '@restate-preflight/core/host'
 import type { Instant } from '@restate-preflight/core/model'
 import type { Waiver } from './waiver.ts'
 
@@ -31,16 +31,16 @@ export const isExpired = ({ expiresAt }: Waiver, now: Instant): boolean =>
 export const activeUse = (waiver: Waiver, now: Instant): WaiverUse => {
   const leftMs = Date.parse(waiver.expiresAt) - Date.parse(now)
   if (leftMs > expiryNoticeMs)
-    return { waiver, state: 'active', because: `until ${minuteOf(waiver.expiresAt)}` }
+    return { waiver, state: 'active', because: `until ${formatUtcMinute(waiver.expiresAt)}` }
   return {
     waiver,
     state: 'expiring',
-    because: `expires at ${minuteOf(waiver.expiresAt)}, in ${periodText(leftMs)}`,
+    because: `expires at ${formatUtcMinute(waiver.expiresAt)}, in ${periodText(leftMs)}`,
   }
 }
 
 /** The state of a waiver, based only on its expiry date. */
 export const useByClock = (waiver: Waiver, now: Instant): WaiverUse =>
   isExpired(waiver, now)
-    ? { waiver, state: 'expired', because: `expired at ${minuteOf(waiver.expiresAt)}` }
+    ? { waiver, state: 'expired', because: `expired at ${formatUtcMinute(waiver.expiresAt)}` }
     : activeUse(waiver, now)

@@ -7,7 +7,7 @@ export interface LogReading {
 }
 
 /** The highest LSN that a replica reports, by partition. */
-export const lsns = (
+export const findHighestLsns = (
   snapshot: Snapshot | undefined,
   of: 'lastAppliedLsn' | 'archivedLsn',
 ): ReadonlyMap<number, number> => {
@@ -28,7 +28,7 @@ const maxLogs = 10
 /** Restate reports the size of logs neither in bytes nor with their last record, so they end with the last record that was applied. */
 export const longestLogs = (snapshot: Snapshot | undefined): readonly LogReading[] => {
   if (snapshot === undefined) return []
-  const applied = lsns(snapshot, 'lastAppliedLsn')
+  const applied = findHighestLsns(snapshot, 'lastAppliedLsn')
   const trimPoints = valuesOf(snapshot, facts.trimPoint)
   return (valueOf(snapshot, facts.partitionTable)?.partitions ?? [])
     .flatMap(({ id, logId }) => {

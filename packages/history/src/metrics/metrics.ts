@@ -12,7 +12,7 @@ import type { MetricReport, MetricUnit, NodeReport, Report, ServiceReport } from
 import { isPartialRun } from '../partial-run.ts'
 import { trafficMetrics } from './traffic-metrics.ts'
 import { errorCodesIn } from './error-codes.ts'
-import { type LogReading, longestLogs, lsns } from './log-positions.ts'
+import { type LogReading, longestLogs, findHighestLsns } from './log-positions.ts'
 
 interface Metric<Reading> {
   readonly title: string
@@ -118,12 +118,12 @@ const clusterMetrics = {
   'records-applied': {
     title: 'records applied in all partitions',
     unit: 'total',
-    read: ({ snapshot }) => sumOf([...lsns(snapshot, 'lastAppliedLsn').values()]),
+    read: ({ snapshot }) => sumOf([...findHighestLsns(snapshot, 'lastAppliedLsn').values()]),
   },
   'records-archived': {
     title: 'records in the snapshots of all partitions',
     unit: 'total',
-    read: ({ snapshot }) => sumOf([...lsns(snapshot, 'archivedLsn').values()]),
+    read: ({ snapshot }) => sumOf([...findHighestLsns(snapshot, 'archivedLsn').values()]),
   },
   'records-trimmed': {
     title: 'records trimmed from the logs of all partitions',

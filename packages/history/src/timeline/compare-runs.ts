@@ -1,4 +1,4 @@
-import { secondOf } from '@restate-preflight/core/host'
+import { formatUtcSecond } from '@restate-preflight/core/host'
 import {
   type AuditChange,
   type Change,
@@ -66,7 +66,7 @@ export const listAuditChanges = async (
 const unavailable = ['no-contact', 'split', 'metadata-unavailable']
 
 const toSide = (report: Report): ComparedRun => ({
-  name: `run ${report.run.id.slice(0, 8)} (${secondOf(report.run.endedAt)})`,
+  name: `run ${report.run.id.slice(0, 8)} (${formatUtcSecond(report.run.endedAt)})`,
   kind: 'report',
   report,
   isGraded: !isPartialRun(report),

@@ -1,5 +1,5 @@
 import type { Finding } from '@restate-preflight/core'
-import { instantOf, minuteOf } from '@restate-preflight/core/host'
+import { instantOf, formatUtcMinute } from '@restate-preflight/core/host'
 import type { Change, Report } from '@restate-preflight/engine'
 import { eventValue, subjectsOf } from '../rules/observations.ts'
 import type { Period } from '../rules/period.ts'
@@ -48,7 +48,9 @@ const describeCourse = (periods: readonly Period[], from: number, finding?: Find
     kind: 'finding',
     area: 'finding',
     id: finding?.fingerprint ?? last.subject,
-    subject: isPast ? `${last.label} (seen ${times}on ${minuteOf(instantOf(first.began))})` : last.label,
+    subject: isPast
+      ? `${last.label} (seen ${times}on ${formatUtcMinute(instantOf(first.began))})`
+      : last.label,
     what: `${last.subject.split('/', 2).join('/')}: ${last.label}`,
     before: isOver ? severity : null,
     after: isOver ? null : severity,

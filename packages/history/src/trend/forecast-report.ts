@@ -5,7 +5,7 @@ import { type ForecastReport, type LimitForecast, reportSchemaVersion } from '@r
 import { type MetricId, metrics, listMetricSubjects } from '../metrics/metrics.ts'
 import type { History, RecordedCluster, Sample } from '../store/history.ts'
 import { namesSince } from '../timeline/names.ts'
-import { findMissingData, type Forecast, forecast, forecastMs } from './forecast.ts'
+import { findMissingData, type Forecast, forecast, forecastWindowMs } from './forecast.ts'
 import { samplesOf } from './samples-of.ts'
 
 /** The limits of numbers, from the last snapshot. Null if the limit is not known. */
@@ -22,7 +22,7 @@ const withoutLimit: readonly MetricId[] = ['disk-usage', 'log-length']
 const maxLogs = 3
 
 /** Metrics are read only by audits, which may run once a day. Nodes and logs without newer numbers no longer exist. */
-export const recentMs = 25 * hourMs
+export const maxSampleAgeMs = 25 * hourMs
 
 /** When the recorded numbers of a cluster reach their limits, and which logs grow. */
 export const forecastReport = async (
@@ -30,11 +30,11 @@ export const forecastReport = async (
   cluster: RecordedCluster,
   diskCapacityBytes: number | null,
 ): Promise<ForecastReport> => {
-  const from = cluster.lastRunAt - forecastMs
+  const from = cluster.lastRunAt - forecastWindowMs
   const snapshot = await history.latest(cluster.id)
   const names = await namesSince(history, cluster, from)
   const runs = await history.hourlyNumbers(cluster.id, from)
-  const recentFrom = cluster.lastRunAt - recentMs
+  const recentFrom = cluster.lastRunAt - maxSampleAgeMs
   const recent = Object.fromEntries(
     runs.filter(({ at }) => at > recentFrom).flatMap(({ numbers }) => Object.entries(numbers)),
   )

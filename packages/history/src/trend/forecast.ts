@@ -21,7 +21,7 @@ export interface Arrival {
 }
 
 /** Older samples are ignored, so that a forecast follows the growth when it changes. */
-export const forecastMs = 14 * dayMs
+export const forecastWindowMs = 14 * dayMs
 /** Days that a forecast needs since the last sudden change. */
 const minDays = 5
 /** The first and last levels are medians, and can be missing if they were outliers. */
@@ -39,7 +39,7 @@ const maxDays = 36_500
  */
 export const forecast = (samples: readonly Sample[], limit: number | null): Forecast | null => {
   const now = samples.at(-1)?.at ?? 0
-  const recent = samples.filter(({ at }) => at > now - forecastMs)
+  const recent = samples.filter(({ at }) => at > now - forecastWindowMs)
   const growth = fitFrequentRuns(recent) ?? (recent.length > maxRareSamples ? null : fitDailyRuns(recent))
   if (growth === null) return null
   const arrivals = limit === null ? [] : daysUntil(limit, growth)
@@ -59,7 +59,7 @@ export const findMissingData = (
   samples: readonly Sample[],
 ): { readonly days: number; readonly changedAt: number | null } => {
   const now = samples.at(-1)?.at ?? 0
-  const recent = samples.filter(({ at }) => at > now - forecastMs)
+  const recent = samples.filter(({ at }) => at > now - forecastWindowMs)
   const levels = dailyLevels(recent)
   const changes = recent.length > maxRareSamples ? changePoints(recent, dayMs) : changePointsOfDays(levels)
   const changedAt = changes.at(-1) ?? null

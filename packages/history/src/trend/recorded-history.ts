@@ -12,8 +12,8 @@ import type { ForecastReport } from '@restate-preflight/engine'
 import { median } from 'simple-statistics'
 import type { History, RecordedCluster, Sample } from '../store/history.ts'
 import { restartsIn } from '../timeline/history-report.ts'
-import { forecastMs } from './forecast.ts'
-import { forecastReport, recentMs } from './forecast-report.ts'
+import { forecastWindowMs } from './forecast.ts'
+import { forecastReport, maxSampleAgeMs } from './forecast-report.ts'
 import { samplesOf } from './samples-of.ts'
 
 /** A total that was read longer ago is not the one at the start of a day. */
@@ -52,9 +52,9 @@ const growthOf = async (
   now: number,
   diskCapacityBytes: number | null,
 ): Promise<Growth> => {
-  const runs = await history.hourlyNumbers(cluster.id, now - forecastMs)
+  const runs = await history.hourlyNumbers(cluster.id, now - forecastWindowMs)
   // After a pause, a forecast of that time says nothing about the current state.
-  const isCurrent = now - cluster.lastRunAt < recentMs
+  const isCurrent = now - cluster.lastRunAt < maxSampleAgeMs
   const { forecasts } = isCurrent
     ? await forecastReport(history, cluster, diskCapacityBytes)
     : { forecasts: [] }

@@ -19,7 +19,7 @@ import { glyph, html, prose, section, wideTable, type Markup } from './markup.ts
 const maxFindings = 100
 const maxSteps = 20
 const maxEvidence = 20
-const maxValue = 300
+const maxValueLength = 300
 
 /** How findings are shown on a site. */
 export interface CardOptions {
@@ -168,4 +168,5 @@ const evidenceTable = ({ evidence, check }: Finding, name: NameOf): Markup => {
   )
 }
 
-const clipped = (text: string): string => (text.length > maxValue ? `${text.slice(0, maxValue)}…` : text)
+const clipped = (text: string): string =>
+  text.length > maxValueLength ? `${text.slice(0, maxValueLength)}…` : text

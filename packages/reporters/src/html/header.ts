@@ -1,5 +1,5 @@
 import type { Report } from '@restate-preflight/engine'
-import { secondOf } from '@restate-preflight/core/host'
+import { formatUtcSecond } from '@restate-preflight/core/host'
 import type { Summary } from '../summary/summary.ts'
 import { sizeOf } from '../pretty/header.ts'
 import { hero } from './hero.ts'
@@ -13,6 +13,6 @@ export const header = ({ cluster, run }: Report, summary: Summary): Markup => {
     run.aborted ? html`<strong class="warning">interrupted, so the results are incomplete</strong>` : null,
     sizeOf(cluster) || null,
     `profile ${run.profile}`,
-    secondOf(run.endedAt),
+    formatUtcSecond(run.endedAt),
   ])
 }

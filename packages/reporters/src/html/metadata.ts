@@ -1,5 +1,5 @@
 import { counted } from '@restate-preflight/core'
-import { secondOf } from '@restate-preflight/core/host'
+import { formatUtcSecond } from '@restate-preflight/core/host'
 import type { Member } from '@restate-preflight/core/model'
 import type {
   MetadataServiceReport,
@@ -11,7 +11,7 @@ import { memberColumns, memberMarks } from '../members.ts'
 import { namesOf, sortedByName } from '../node-names.ts'
 import { listed } from '../screen/layout.ts'
 import { severityMarks } from '../screen/marks.ts'
-import { isUnseen, quorumTexts } from '../quorum.ts'
+import { isUncheckedMember, quorumTexts } from '../quorum.ts'
 import { findStoreFindings, markStore } from '../store-findings.ts'
 import { glyph, html, nodeRows, prose, section, type Markup } from './markup.ts'
 
@@ -60,7 +60,7 @@ const changeList = ({ listed: changes, omitted }: NonNullable<MetadataStoreRepor
           profile${omitted === 0 ? '' : `, without the first ${omitted}`}:
         </p>
         <ul>
-          ${changes.map(({ at, text }) => html`<li>${text} <span class="faint">${secondOf(at)}</span></li>`)}
+          ${changes.map(({ at, text }) => html`<li>${text} <span class="faint">${formatUtcSecond(at)}</span></li>`)}
         </ul>
       </div>`
 
@@ -120,7 +120,7 @@ const raft = (service: MetadataServiceReport, report: Report): Markup => {
         const { node, status, leader: own, term: ownTerm, applied, committed, snapshotIndex } = server
         return html`<tr>
           <th scope="row">${node}</th>
-          ${[status ?? (isUnseen(service, server) ? 'not checked' : 'no answer'), own, ownTerm, applied, committed, snapshotIndex].map((value) => html`<td>${value ?? '–'}</td>`)}
+          ${[status ?? (isUncheckedMember(service, server) ? 'not checked' : 'no answer'), own, ownTerm, applied, committed, snapshotIndex].map((value) => html`<td>${value ?? '–'}</td>`)}
         </tr>`
       }),
     )}`

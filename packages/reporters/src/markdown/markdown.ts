@@ -18,11 +18,11 @@ const commentLength = 60_000
 /** The summary of a step is limited to 1 MiB, and a character can have three bytes. */
 const summaryLength = 340_000
 const maxRows = 30
-const maxText = 400
+const maxTextLength = 400
 /** It can have an error and a list of checks. */
-const maxOmission = 1_000
+const maxOmissionLength = 1_000
 /** The command of a step can contain a query, or the IDs of calls. */
-const maxStep = 10_000
+const maxStepLength = 10_000
 
 /** The report as a comment on a pull request. */
 export const markdown: Reporter = (report, options) => within(report, commentLength, options?.verbose)
@@ -62,7 +62,7 @@ const within = (original: Report, maxLength: number, verbose = false): string =>
 
 const noteRoom = 1_000
 
-const safe = (text: string): string => inline(clipped(text, maxText))
+const safe = (text: string): string => inline(clipped(text, maxTextLength))
 
 const gateLine = ({ verdict, grade, gate }: Report): string =>
   `Gate: ${safe([`${verdict}, ${gradeText(grade)}`, ...gate.reasons.map(({ text }) => text)].join('; '))}.`
@@ -138,7 +138,7 @@ const pluginTable = ({ plugins, unchecked }: Summary): readonly string[] => {
 }
 
 const omissionBlocks = ({ text, details = [], steps = [] }: Omission): readonly string[] => [
-  inline(clipped(text, maxOmission)),
+  inline(clipped(text, maxOmissionLength)),
   ...details.map(safe),
   ...steps.map((step) => listItem('-', safe(actionText(step)))),
 ]
@@ -159,7 +159,7 @@ const detail = (finding: Finding, report: Report): string => {
       .map(([label, text, command]) =>
         listItem(
           '-',
-          `**${capitalized(label)}:** ${label === 'fix' ? inline(clipped(text, maxStep)) : safe(text)}`,
+          `**${capitalized(label)}:** ${label === 'fix' ? inline(clipped(text, maxStepLength)) : safe(text)}`,
           command,
         ),
       )

@@ -5,7 +5,7 @@ import {
   type MetadataNode,
   type MetadataReading,
   type MetadataSummary,
-  secondOf,
+  formatUtcSecond,
 } from '@restate-preflight/core/host'
 import type { MetadataGetReport } from '@restate-preflight/engine'
 import { escapeControls } from '../json.ts'
@@ -73,7 +73,7 @@ export const summaryParts = (summary: MetadataSummary): readonly string[] => {
       : [`but version ${bodyVersion} inside the value`]),
     `${bytes} bytes`,
     codec === null ? 'empty' : `codec ${codec} (${codecName ?? 'unknown'})`,
-    ...(modifiedAt === null ? [] : [`modified ${secondOf(modifiedAt)}`]),
+    ...(modifiedAt === null ? [] : [`modified ${formatUtcSecond(modifiedAt)}`]),
     ...(unknownFields.length === 0
       ? []
       : [`unknown fields: ${unknownFields.toSorted(compareText).join(', ')}`]),

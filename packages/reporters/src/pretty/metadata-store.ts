@@ -5,7 +5,7 @@ import type {
   MetadataServiceReport,
   StatusReport,
 } from '@restate-preflight/engine'
-import { isUnseen } from '../quorum.ts'
+import { isUncheckedMember } from '../quorum.ts'
 import { hanging, listed, wrap } from '../screen/layout.ts'
 import { outcomeMarks } from '../screen/marks.ts'
 import type { Block, ScreenMark, Page } from '../screen/page.ts'
@@ -56,7 +56,7 @@ const serverColumns = (service: MetadataServiceReport): readonly Column<Metadata
   { title: 'MEMBER', text: ({ node }) => node, rank: 0 },
   {
     title: 'STATUS',
-    text: (server) => server.status ?? (isUnseen(service, server) ? 'not checked' : 'no answer'),
+    text: (server) => server.status ?? (isUncheckedMember(service, server) ? 'not checked' : 'no answer'),
     rank: 0,
   },
   { title: 'LEADER', text: ({ leader }) => leader ?? none, rank: 0 },
@@ -85,7 +85,7 @@ const memberMark =
   (server: MetadataServerReport): TableMark => {
     const { node, status, leader } = server
     if (status === 'member') return leader === null ? warning : good
-    if (isUnseen(service, server)) return outcomeMarks.skipped
+    if (isUncheckedMember(service, server)) return outcomeMarks.skipped
     return status === 'standby' && !service.members.includes(node) ? good : bad
   }
 

@@ -1,5 +1,5 @@
 import { type Action, agree, counted, type ErrorRecord, list, nodeName } from '@restate-preflight/core'
-import { actionsFor, capitalized, minuteOf } from '@restate-preflight/core/host'
+import { actionsFor, capitalized, formatUtcMinute } from '@restate-preflight/core/host'
 import { describeComparison, historyFailureTexts, isUnreached, type Report } from '@restate-preflight/engine'
 import { listed } from '../screen/layout.ts'
 import { nodesOutOfReach } from './plugin-lines.ts'
@@ -121,7 +121,7 @@ const describeWaivedResults = ({ checks }: Report): readonly Omission[] =>
     waiver === undefined
       ? []
       : {
-          text: `${id} had no result. The waiver ${waiver.id} accepts this until ${minuteOf(waiver.expiresAt)}: ${waiver.reason}`,
+          text: `${id} had no result. The waiver ${waiver.id} accepts this until ${formatUtcMinute(waiver.expiresAt)}: ${waiver.reason}`,
           isAboutSetup: true,
         },
   )

@@ -3,7 +3,7 @@ import {
   compareSeverity,
   isCounted,
   isHiddenByWaiver,
-  secondOf,
+  formatUtcSecond,
   standingOf,
   type WaivedBy,
 } from '@restate-preflight/core/host'
@@ -24,7 +24,7 @@ export const hasReservations = (report: Report): boolean =>
 export const waiverText = (
   finding: string,
   { owner, expiresAt }: Pick<WaivedBy, 'owner' | 'expiresAt'>,
-): string => `${finding} (waived${owner === null ? '' : ` by ${owner}`} until ${secondOf(expiresAt)})`
+): string => `${finding} (waived${owner === null ? '' : ` by ${owner}`} until ${formatUtcSecond(expiresAt)})`
 
 /** The most severe waived finding, unless a finding that counts is as severe. */
 export const describeWaived = ({ findings }: Report): string | null => {

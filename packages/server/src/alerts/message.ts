@@ -1,6 +1,6 @@
 import { waiverText } from '@restate-preflight/reporters'
 import type { Severity } from '@restate-preflight/core'
-import { type AlertFormat, hourMs, instantOf, secondOf } from '@restate-preflight/core/host'
+import { type AlertFormat, hourMs, instantOf, formatUtcSecond } from '@restate-preflight/core/host'
 import { printable } from '@restate-preflight/reporters/formats'
 import { runbookPath } from '../paths.ts'
 import { type Alert, changeWordOf, dashboardOf, describeDuration, titleOf } from './alert.ts'
@@ -32,7 +32,7 @@ const formats: Readonly<Record<AlertFormat, (alerts: readonly Alert[], now: numb
 
 const slackText = (alert: Alert): string => {
   const { fix, profile, severity, endedAt, changedAt, link } = alert
-  const end = endedAt === undefined || endedAt === changedAt ? '' : `, ended ${secondOf(endedAt)}`
+  const end = endedAt === undefined || endedAt === changedAt ? '' : `, ended ${formatUtcSecond(endedAt)}`
   const lines = [
     `*${changeWordOf(alert)}: ${titleOf(alert)}*`,
     ...stateOf(alert),

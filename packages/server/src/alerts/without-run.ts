@@ -4,7 +4,7 @@
  */
 
 import type { ErrorRecord } from '@restate-preflight/core'
-import { secondOf, worstSeverity } from '@restate-preflight/core/host'
+import { formatUtcSecond, worstSeverity } from '@restate-preflight/core/host'
 import { alertAfter, dashboardOf } from './alert.ts'
 import { announce, impliedSchedules } from './announce.ts'
 import { unknownCondition } from './condition.ts'
@@ -62,7 +62,7 @@ export const whenOutdated = (
     state.checkedAt !== checkedAt && Math.abs(Date.parse(now) - Date.parse(state.checkedAt ?? '')) <= maxAgeMs
   if (isReported || isChecked) return { state: before, alerts: [] }
   const text = {
-    answer: `${watched.cluster}: not checked since ${secondOf(checkedAt)}`,
+    answer: `${watched.cluster}: not checked since ${formatUtcSecond(checkedAt)}`,
     effect: 'Nothing is known about the cluster.',
     fix: 'Read the log of `serve` to find out why its checks do not end.',
   }

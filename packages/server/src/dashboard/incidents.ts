@@ -96,12 +96,12 @@ const drawRow = (incident: IncidentSummary): Markup => {
   </tr>`
 }
 
-const maxCause = 160
+const maxCauseLength = 160
 
 /** The first finding. If the title already names it, its details have the cause, such as the error of a call. */
 const describeCause = ({ title, worst: { findings, effect } }: IncidentSummary): string => {
   const [first] = findings
   const subject = first?.summary.toLowerCase().replace(/^(?:all|many) (calls to \S+).*/u, '$1') ?? ''
   const cause = title.toLowerCase().includes(subject) ? first?.details || effect : (first?.summary ?? effect)
-  return cause.length > maxCause ? `${cause.slice(0, maxCause).toWellFormed()}\u2026` : cause
+  return cause.length > maxCauseLength ? `${cause.slice(0, maxCauseLength).toWellFormed()}\u2026` : cause
 }

@@ -17,7 +17,7 @@ export interface LaneSegment {
 }
 
 /** The end of a bar: the last run, or the present if runs have stopped. */
-export const endOf = ({ until, pauses }: Past): string =>
+export const findBarEnd = ({ until, pauses }: Past): string =>
   [until, pauses.at(-1)?.until ?? until].toSorted()[1] ?? until
 
 /** The states of the cluster, or of a node, over time as a bar. `withServices` adds the outages of services, if they have no bars of their own. */
@@ -67,7 +67,7 @@ export const segmentText = ({ text, since }: LaneSegment): string => `${text} at
 /** Draws segments on the time of `past`. */
 export const bar = (description: string, segments: readonly LaneSegment[], past: Past): Markup => {
   const start = Date.parse(past.from)
-  const length = Math.max(Date.parse(endOf(past)) - start, 1)
+  const length = Math.max(Date.parse(findBarEnd(past)) - start, 1)
   const x = (instant: string) => (width * Math.max(Date.parse(instant) - start, 0)) / length
   return html`<svg
     class="lane"

@@ -17,7 +17,7 @@ import type { ClusterSummary } from '../summary.ts'
 import type { Past } from '../timeline.ts'
 import type { DashboardPage, StatusTone } from './document.ts'
 import { incidentsSection } from './incidents.ts'
-import { endOf, lane } from './lane.ts'
+import { findBarEnd, lane } from './lane.ts'
 import { clusterPath } from '../paths.ts'
 import { ageMarkup } from './time.ts'
 
@@ -125,7 +125,7 @@ const rowOf = ({ summary, report, past }: OverviewRow): Markup => {
       ${past === null ? null : lane(name, null, past, { withServices: true })}
       <p class="ends faint">
         <span
-          >${past === null ? null : `last ${elapsed(Date.parse(endOf(past)) - Date.parse(past.from))}`}</span
+          >${past === null ? null : `last ${elapsed(Date.parse(findBarEnd(past)) - Date.parse(past.from))}`}</span
         >
         <span>${checkedAt(summary)}</span>
       </p>

@@ -5,7 +5,7 @@ import { clusterBuilder, deployment, invocations, service } from '@restate-prefl
 import { expect, it } from 'vitest'
 import { failing, reportOf } from '../../test/reports.ts'
 import { workplace } from '../../test/serving.ts'
-import { metricsOf } from '../http/metrics.ts'
+import { createMetricsRenderer } from '../http/metrics.ts'
 import { liveClusters } from '../live.ts'
 import { selfReport } from '../self-report.ts'
 import { servicePastOf } from '../service-past.ts'
@@ -76,7 +76,7 @@ const pagesOf = (report: Report, name = 'Cart', ageMs = 0) => {
 const metricsWith = async (changes: Partial<HandlerTraffic>): Promise<string> => {
   const live = liveClusters(['shop'])
   live.update('shop', { report: await reportWith(changes) })
-  return (await metricsOf(live, selfReport()))()
+  return (await createMetricsRenderer(live, selfReport()))()
 }
 
 it.each(['outage', 'idle'] as const)(

@@ -15,7 +15,7 @@ import type { Availabilities } from '../availability.ts'
 import type { ClusterSummary } from '../summary.ts'
 import type { DashboardTimeline } from '../timeline.ts'
 import { eventList } from './events.ts'
-import { endOf, lane, laneLabel } from './lane.ts'
+import { findBarEnd, lane, laneLabel } from './lane.ts'
 import { serviceLanes } from './service-lanes.ts'
 import { periodLinks, timeElement } from './time.ts'
 
@@ -76,7 +76,7 @@ const lanesOf = (
     </div>
     ${named.map(({ id }) => html`<div id="lane-node-${encodeURIComponent(id)}">${laneLabel(name(id))} ${lane(name(id), id, timeline)} ${stateOf(id)}</div>`)}
     ${serviceLanes(timeline, outdated ? null : report)}
-    <p class="ends faint">${timeElement(timeline.from)} ${timeElement(endOf(timeline))}</p>
+    <p class="ends faint">${timeElement(timeline.from)} ${timeElement(findBarEnd(timeline))}</p>
   </div>`
 }
 

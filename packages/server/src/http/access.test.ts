@@ -1,9 +1,9 @@
 import { Hono } from 'hono'
 import { expect, it } from 'vitest'
-import { access } from './access.ts'
+import { restrictAccess } from './access.ts'
 
 const statusOf = async (token: string, authorization: string): Promise<number> => {
-  const app = new Hono().use(access(token, false)).get('/', (context) => context.text('ok'))
+  const app = new Hono().use(restrictAccess(token, false)).get('/', (context) => context.text('ok'))
   return (await app.request('http://localhost/', { headers: { authorization } })).status
 }
 

@@ -7,7 +7,7 @@ import { timingSafeEqual } from 'hono/utils/buffer'
  * Restricts requests. Browsers cannot send a bearer token, so they send it as the password of any user. Without a token, only requests
  * to a loopback name are answered: otherwise, any website could read the results through a DNS name that points to this machine.
  */
-export const access = (token: string | null, hasClientCertificates: boolean): MiddlewareHandler => {
+export const restrictAccess = (token: string | null, hasClientCertificates: boolean): MiddlewareHandler => {
   if (token !== null) return requireToken(token)
   return async (context, next) => {
     const { hostname } = new URL(context.req.url)

@@ -9,7 +9,7 @@ import { liveClusters } from '../live.ts'
 import { selfReport } from '../self-report.ts'
 import { summaryOf } from '../summary.ts'
 import { type AppInput, createApp } from './app.ts'
-import { metricsOf } from './metrics.ts'
+import { createMetricsRenderer } from './metrics.ts'
 import { recordsIn } from './records.ts'
 
 const maxAgeMs = 60_000
@@ -33,7 +33,7 @@ const appOf = async (options: Partial<AppInput> = {}, ageMs = 0) => {
     unrecordedAlerts: () => [],
     now: Date.now,
     workers: () => [],
-    metrics: await metricsOf(live, selfReport()),
+    metrics: await createMetricsRenderer(live, selfReport()),
     notices: async () => [],
     canWork: () => true,
     isShared: false,

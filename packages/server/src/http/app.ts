@@ -3,7 +3,7 @@ import { secureHeaders } from 'hono/secure-headers'
 import { streamSSE } from 'hono/streaming'
 import type { ServeWorkerSummary } from '../fleet/workers.ts'
 import type { LiveCluster } from '../live.ts'
-import { access } from './access.ts'
+import { restrictAccess } from './access.ts'
 import { dashboard, type DashboardInput } from './dashboard.ts'
 import { parseListPosition, type Records, timelinePageIn } from './records.ts'
 
@@ -54,7 +54,7 @@ export const createApp = (input: AppInput): Hono => {
       : context.text(`${waiting.length} clusters have not been checked yet\n`, 503)
   })
 
-  app.use(access(input.token, input.hasClientCertificates))
+  app.use(restrictAccess(input.token, input.hasClientCertificates))
   app.get('/metrics', async (context) =>
     context.body(await input.metrics(), 200, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' }),
   )

@@ -5,7 +5,7 @@ import type { LiveCluster, LiveClusters } from '../live.ts'
 import type { SelfReport } from '../self-report.ts'
 
 /** The metrics of `check -o prometheus` for all clusters, and those of this process. */
-export const metricsOf = async (
+export const createMetricsRenderer = async (
   live: LiveClusters,
   self: SelfReport,
   takePluginErrors = () => 0,
@@ -17,7 +17,7 @@ export const metricsOf = async (
     self.count('plugin_errors', undefined, takePluginErrors())
     return [
       prometheus(allClustersReport(reports), {}),
-      await auditMetrics(live.all()),
+      await renderAuditResults(live.all()),
       await renderMaxAges(live.all(), findMaxAgeMs),
       await self.metrics(),
     ].join('')
@@ -25,7 +25,7 @@ export const metricsOf = async (
 }
 
 /** One gauge for the less frequent schedules. With their whole reports, the rules for outages would page for medium findings. */
-const auditMetrics = (clusters: readonly LiveCluster[]): Promise<string> => {
+const renderAuditResults = (clusters: readonly LiveCluster[]): Promise<string> => {
   const registry = new Registry()
   const passed = new Gauge({
     name: 'restate_preflight_audit_passed',

@@ -20,12 +20,12 @@ const provider: Read<LogProvider> = (value, cursor) => {
     const [[name, settings] = ['', null]] = value
     return name === 'replicated'
       ? cursor.at(name, settings, replicatedProvider)
-      : { kind: 'unknown', name: name.slice(0, maxName) }
+      : { kind: 'unknown', name: name.slice(0, maxNameLength) }
   }
   const name = text(value, cursor)
   return name === 'local' || name === 'in-memory'
     ? { kind: name }
-    : { kind: 'unknown', name: name.slice(0, maxName) }
+    : { kind: 'unknown', name: name.slice(0, maxNameLength) }
 }
 
 const replicatedProvider: Read<LogProvider> = record((fields) => ({
@@ -60,7 +60,7 @@ const loglet = (kind: string, params: string, cursor: Cursor): Loglet => {
     case 'in-memory':
       return { kind, params }
     default:
-      return { kind: 'unreadable', name: kind.slice(0, maxName), reason: 'a kind that is not known' }
+      return { kind: 'unreadable', name: kind.slice(0, maxNameLength), reason: 'a kind that is not known' }
   }
 }
 
@@ -97,4 +97,4 @@ const seal: Read<Loglet> = (value, cursor) =>
   })(value, cursor)
 
 /** A longer name of an unknown kind could be something else. */
-const maxName = 64
+const maxNameLength = 64

@@ -8,7 +8,7 @@ import {
   type Waiver,
 } from '@restate-preflight/engine'
 import { listCustomChecks, enforcesCustomChecks } from '../../plugins/custom-plugins.ts'
-import { prepare, waiversOf } from '../../plugins/prepare.ts'
+import { prepare, loadRunWaivers } from '../../plugins/prepare.ts'
 
 export interface PreparedCustomChecks {
   readonly checks: readonly PlannedCheck[]
@@ -20,7 +20,7 @@ export interface PreparedCustomChecks {
 
 /**
  * The enabled checks of the plugins in the configuration, whatever the profile selects. Null if there are only built-in plugins.
- * @throws PreflightError The errors of `prepare` and `waiversOf`.
+ * @throws PreflightError The errors of `prepare` and `loadRunWaivers`.
  */
 export const planCustomChecks = async (
   loaded: LoadedConfig,
@@ -51,7 +51,7 @@ const load = async (
   const { plugins, collectors, plan } = prepared
   const custom = new Set(listCustomChecks(plugins))
   // A removal only runs checks of the step, which cannot be waived.
-  const waivers = isRemoval ? undefined : await waiversOf(loaded, settings, plugins)
+  const waivers = isRemoval ? undefined : await loadRunWaivers(loaded, settings, plugins)
   return {
     checks: plan.planned.filter(({ check }) => custom.has(check)),
     notes: [],

@@ -9,7 +9,7 @@ import { startRun } from '../../running/command-run.ts'
 import { parseBytes } from '../../flags/flag-values.ts'
 import { configFlags, connectionFlags, judgementFlags } from '../../flags/flags.ts'
 import { judgingOf } from '../../check/judging.ts'
-import { prepare, waiversOf } from '../../plugins/prepare.ts'
+import { prepare, loadRunWaivers } from '../../plugins/prepare.ts'
 import { withLocalNode } from '../../connect/with-nodes.ts'
 
 const defaultMaxBytes = 16 * 2 ** 20
@@ -68,7 +68,7 @@ Exit codes: 0 written, 2 invalid usage or configuration, 3 written, but no node 
     const loaded = await this.readConfig(settable)
     const settings = await withLocalNode(this.settingsFrom(loaded, settable))
     const prepared = await prepare(loaded, settings)
-    const waivers = await waiversOf(loaded, settings, prepared.plugins)
+    const waivers = await loadRunWaivers(loaded, settings, prepared.plugins)
     using run = startRun(settable, settings, { prepared })
     const { signal, progress } = run
     await using source = await run.open()

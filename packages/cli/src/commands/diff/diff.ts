@@ -5,9 +5,9 @@ import { PreflightCommand } from '../../running/base-command.ts'
 import { startRun } from '../../running/command-run.ts'
 import { configFlags, connectionFlags, outputFlags } from '../../flags/flags.ts'
 import { judgingOf } from '../../check/judging.ts'
-import { interruptedOr } from '../metadata/metadata-flags.ts'
+import { exitCodeUnlessAborted } from '../metadata/metadata-flags.ts'
 import { parseOutputs } from '../../output/outputs.ts'
-import { prepare, waiversOf } from '../../plugins/prepare.ts'
+import { prepare, loadRunWaivers } from '../../plugins/prepare.ts'
 
 export default class Diff extends PreflightCommand {
   static override summary = 'Show what changed between two reports, snapshots or clusters.'
@@ -56,7 +56,7 @@ Exit codes: 0 compared, 1 differences found and --exit-code is set, 2 invalid us
     const settings = this.settingsFrom(loaded, flags)
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
     const prepared = await prepare(loaded, settings)
-    const waivers = await waiversOf(loaded, settings, prepared.plugins)
+    const waivers = await loadRunWaivers(loaded, settings, prepared.plugins)
     const judging = judgingOf(settings, prepared, waivers, this.tool)
     using run = startRun(flags, settings, { prepared })
     const { signal, progress } = run
@@ -70,7 +70,7 @@ Exit codes: 0 compared, 1 differences found and --exit-code is set, 2 invalid us
     const silent = [before, after].some(
       ({ kind, report: { cluster } }) => kind === 'cluster' && cluster.lifecycle.state === 'no-contact',
     )
-    const exitCode = interruptedOr(signal, exitCodeOf(report, silent, flags['exit-code']))
+    const exitCode = exitCodeUnlessAborted(signal, exitCodeOf(report, silent, flags['exit-code']))
     const { diffPretty } = await import('@restate-preflight/reporters')
     run.finish(report, { outputs, exitCode, pretty: diffPretty })
   }

@@ -8,7 +8,7 @@ import {
   runChecks,
 } from '@restate-preflight/engine'
 import { PreflightError } from '@restate-preflight/core'
-import { secondOf, snapshotFormat, type Recording } from '@restate-preflight/core/host'
+import { formatUtcSecond, snapshotFormat, type Recording } from '@restate-preflight/core/host'
 import type { Settings } from '@restate-preflight/config'
 import { parseAnyReport } from '../../stored/files.ts'
 import type { Judging } from '../../check/judging.ts'
@@ -38,7 +38,7 @@ export const readSide = async (word: string, context: SideContext): Promise<Comp
   if (!isSnapshot(text)) {
     const report = await parseAnyReport(text, word)
     return {
-      name: `the report ${word} from ${secondOf(report.run.endedAt)}`,
+      name: `the report ${word} from ${formatUtcSecond(report.run.endedAt)}`,
       kind: 'report',
       report,
       contents: null,
@@ -46,7 +46,7 @@ export const readSide = async (word: string, context: SideContext): Promise<Comp
   }
   const recording = await parseSavedSnapshot(text, word)
   return {
-    name: `the snapshot ${word} from ${secondOf(recording.takenAt)}`,
+    name: `the snapshot ${word} from ${formatUtcSecond(recording.takenAt)}`,
     kind: 'snapshot',
     ...(await judged(withSettings(recordedSource(recording), context.settingsOf(undefined)), context)),
   }

@@ -7,7 +7,7 @@ import { prepareForCheck, wantedOf } from '../../plugins/prepare.ts'
 import { findHistory } from '../../history/ban-history.ts'
 import { expectedIn } from '../../stored/files.ts'
 import { readReport } from '../../connect/source.ts'
-import { type ChosenSettings, withTargetFor } from '../../connect/with-nodes.ts'
+import { type ChosenSettings, chooseTarget } from '../../connect/with-nodes.ts'
 import { describeCustomChecks } from '../../plugins/custom-results.ts'
 import { refuseOtherReport, refuseOtherSnapshot } from './named-cluster.ts'
 
@@ -26,7 +26,7 @@ export const checkTargets = async (
   const startedMs = performance.now()
   const waits = waitMs !== undefined
   const { elsewhere, ...settings }: ChosenSettings =
-    flags.from === undefined ? await withTargetFor(prepared.plan, given, { waits }) : given
+    flags.from === undefined ? await chooseTarget(prepared.plan, given, { waits }) : given
   // With -q, a gate that passes in the end prints nothing.
   const onObstacle = waits && flags.problems !== true ? await loadObstaclePrinter() : undefined
   const wait = waits ? { forMs: waitMs, onObstacle } : undefined

@@ -100,7 +100,7 @@ export default class Gate extends PreflightCommand {
       )
     using notices = holdNotices(flags.problems)
     const loaded = await this.readConfig(flags)
-    const settings = this.settingsOfWords(loaded, flags, argv)
+    const settings = this.settingsFromArgs(loaded, flags, argv)
     const outputs = settings.output.length === 0 ? [] : parseOutputs(settings.output, formatNames)
     const prepared = await prepareForGate(loaded, settings).catch((error: unknown) => {
       throw hasDashes ? error : withDashesHint(error, argv)
@@ -118,7 +118,7 @@ export default class Gate extends PreflightCommand {
       flags.report === undefined
         ? await checkTargets(settings, request, durationOf('wait', flags.wait, '5m'))
         : await judgeSavedReport(flags.report, settings, request)
-    notices.settle(report.gate.passed)
+    notices.printUnlessPassed(report.gate.passed)
     const { showResult } = await import('./show-result.ts')
     // The shell has already replaced variables in the arguments, which may be secrets.
     const [program] = command

@@ -1,5 +1,5 @@
 import type { Plugin } from '@restate-preflight/core'
-import { elapsed, minuteOf } from '@restate-preflight/core/host'
+import { elapsed, formatUtcMinute } from '@restate-preflight/core/host'
 import { type Report, systemClock } from '@restate-preflight/engine'
 import { printable } from '@restate-preflight/reporters/formats'
 import type { FormatName } from '@restate-preflight/reporters/formats'
@@ -48,5 +48,5 @@ export const showResult = async (
 const describeAge = (file: string, { run }: Report): string => {
   const ageMs = systemClock.now() - Date.parse(run.endedAt)
   const age = ageMs < 0 ? `${elapsed(-ageMs)} ahead of this machine's clock` : `${elapsed(ageMs)} old`
-  return `${file} is ${age}. It shows the cluster at ${minuteOf(run.endedAt)}.`
+  return `${file} is ${age}. It shows the cluster at ${formatUtcMinute(run.endedAt)}.`
 }

@@ -5,14 +5,14 @@ import { PreflightCommand } from '../../running/base-command.ts'
 import { startRun } from '../../running/command-run.ts'
 import { repeatable } from '../../flags/flags.ts'
 import {
-  endOfWatch,
-  interruptedOr,
-  intervalOf,
+  finishWatch,
+  exitCodeUnlessAborted,
+  parseInterval,
   metadataFlags,
   protectSecrets,
   withoutDefaultTimeout,
 } from './metadata-flags.ts'
-import { parseOutputs, watchesAsJson } from '../../output/outputs.ts'
+import { parseOutputs, isJsonWatch } from '../../output/outputs.ts'
 
 export default class MetadataDiff extends PreflightCommand {
   static override summary = 'Compare the metadata in two places by node, partition and log.'
@@ -53,15 +53,15 @@ Exit codes: 0 no differences, 1 differences found, 3 some metadata could not be 
     const { args, flags } = await this.parse(MetadataDiff)
     const settings = this.settingsFrom(await this.readConfig(flags), flags)
     const outputs = protectSecrets(parseOutputs(flags.output ?? [], ['pretty', 'json']), flags)
-    const intervalMs = intervalOf(flags.interval)
+    const intervalMs = parseInterval(flags.interval)
     const keys = flags.key ?? []
     const redact = !flags['no-redact']
     const [first, second] = places(args.before, args.after, flags.watch)
     using run = startRun(flags, withoutDefaultTimeout(settings, flags), { prepared: null })
     const { signal } = run
-    const asJson = flags.watch && watchesAsJson(outputs)
+    const asJson = flags.watch && isJsonWatch(outputs)
     const { connect } = await import('../../connect/connection.ts')
-    const { operandOf, readOperand } = await import('./operands.ts')
+    const { parseOperand, readOperand } = await import('./operands.ts')
     if (first === undefined) {
       const { readKeys } = await import('./read-keys.ts')
       const { watchContents } = await import('./watch-contents.ts')
@@ -74,11 +74,11 @@ Exit codes: 0 no differences, 1 differences found, 3 some metadata could not be 
         intervalMs,
         signal,
       })
-      process.exitCode = endOfWatch(signal)
+      process.exitCode = finishWatch(signal)
       return
     }
     const { diffExitCode, diffReport } = await import('./diff.ts')
-    const operands = [operandOf(first), operandOf(second ?? 'store')] as const
+    const operands = [parseOperand(first), parseOperand(second ?? 'store')] as const
     // What is missing in a cache appears as removed, and what has changed since a snapshot as changed.
     const isCache = second === undefined && operands[0].kind === 'cache'
     const [before, after] = isCache ? [operands[1], operands[0]] : operands
@@ -106,11 +106,11 @@ Exit codes: 0 no differences, 1 differences found, 3 some metadata could not be 
         intervalMs,
         signal,
       })
-      process.exitCode = endOfWatch(signal)
+      process.exitCode = finishWatch(signal)
       return
     }
     const report = await compare()
-    const exitCode = interruptedOr(signal, diffExitCode(report))
+    const exitCode = exitCodeUnlessAborted(signal, diffExitCode(report))
     const { metadataDiffPretty } = await import('@restate-preflight/reporters')
     run.finish(report, { outputs, exitCode, pretty: metadataDiffPretty })
   }

@@ -43,11 +43,11 @@ export const fromFlag = Flags.string({
 const defaultIntervalMs = 1_000
 
 /** @throws PreflightError RP1007 for an invalid duration. */
-export const intervalOf = (text: string | undefined): number =>
+export const parseInterval = (text: string | undefined): number =>
   durationOf('interval', text, '1s') ?? defaultIntervalMs
 
 /** An interruption or a timeout has priority over the result. */
-export const interruptedOr = (signal: AbortSignal, exitCode: number): number => {
+export const exitCodeUnlessAborted = (signal: AbortSignal, exitCode: number): number => {
   const cause = abortCause(signal)
   return signalExitCode(cause) ?? (cause === 'deadline' ? exitCodes.inconclusive : exitCode)
 }
@@ -59,7 +59,7 @@ export const withoutDefaultTimeout = (
 ): Settings => (watch ? withDefaultTimeouts(settings, { ...settings, timeoutMs: 2 ** 31 - 1 }) : settings)
 
 /** A timeout is the normal end of watching. It can come from a configuration, so it is named. */
-export const endOfWatch = (signal: AbortSignal): number => {
+export const finishWatch = (signal: AbortSignal): number => {
   const cause = abortCause(signal)
   if (cause === 'deadline') process.stderr.write('stopped watching after the timeout\n')
   return signalExitCode(cause) ?? exitCodes.passed

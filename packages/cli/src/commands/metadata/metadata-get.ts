@@ -8,16 +8,16 @@ import { PreflightCommand } from '../../running/base-command.ts'
 import { startRun } from '../../running/command-run.ts'
 import { repeatable } from '../../flags/flags.ts'
 import {
-  endOfWatch,
+  finishWatch,
   fromFlag,
-  interruptedOr,
-  intervalOf,
+  exitCodeUnlessAborted,
+  parseInterval,
   metadataFlags,
   protectSecrets,
   withoutDefaultTimeout,
 } from './metadata-flags.ts'
 import type { GetRequest } from './get.ts'
-import { parseOutputs, writeOutput, watchesAsJson } from '../../output/outputs.ts'
+import { parseOutputs, writeOutput, isJsonWatch } from '../../output/outputs.ts'
 import { readRecording } from '../../connect/source.ts'
 
 export default class MetadataGet extends PreflightCommand {
@@ -88,7 +88,7 @@ Exit codes: 0 the key exists and can be decoded, 1 the key does not exist or can
       outputs.map(({ format }) => format),
       flags,
     )
-    const intervalMs = intervalOf(flags.interval)
+    const intervalMs = parseInterval(flags.interval)
     using run = startRun(flags, withoutDefaultTimeout(settings, flags), { prepared: null })
     const { signal } = run
     const { connect } = await import('../../connect/connection.ts')
@@ -110,18 +110,18 @@ Exit codes: 0 the key exists and can be decoded, 1 the key does not exist or can
         read: async () => [(await readOne(cluster, request, signal)).read],
         isShown: () => true,
         redact: request.redact,
-        asJson: watchesAsJson(outputs),
+        asJson: isJsonWatch(outputs),
         intervalMs,
         signal,
       })
-      process.exitCode = endOfWatch(signal)
+      process.exitCode = finishWatch(signal)
       return
     }
     const result = await readOne(cluster, request, signal)
     const found = getReport(result, request)
     // The value has no advice, and can be large.
     const report = { ...run.completed({ ...found, value: null }), value: found.value }
-    process.exitCode = interruptedOr(signal, getExitCode(report))
+    process.exitCode = exitCodeUnlessAborted(signal, getExitCode(report))
     const { dumpLines } = await import('./dump.ts')
     const { width, color } = run.streams.stdout
     const raw = result.read.status === 'present' ? result.read.raw : null

@@ -3,15 +3,15 @@ import { PreflightCommand } from '../../running/base-command.ts'
 import { withDefaultNode } from '../../connect/with-nodes.ts'
 import { startRun } from '../../running/command-run.ts'
 import {
-  endOfWatch,
+  finishWatch,
   fromFlag,
-  interruptedOr,
-  intervalOf,
+  exitCodeUnlessAborted,
+  parseInterval,
   metadataFlags,
   protectSecrets,
   withoutDefaultTimeout,
 } from './metadata-flags.ts'
-import { parseOutputs, watchesAsJson } from '../../output/outputs.ts'
+import { parseOutputs, isJsonWatch } from '../../output/outputs.ts'
 
 export default class MetadataList extends PreflightCommand {
   static override summary = 'List the keys of the metadata store with their version, size and codec.'
@@ -32,7 +32,7 @@ Exit codes: 0 all keys were read and decoded, 1 a key cannot be decoded, 3 a key
     const given = this.settingsFrom(await this.readConfig(flags), flags)
     const settings = flags.from === undefined ? withDefaultNode(given) : given
     const outputs = protectSecrets(parseOutputs(flags.output ?? [], ['pretty', 'json']), flags)
-    const intervalMs = intervalOf(flags.interval)
+    const intervalMs = parseInterval(flags.interval)
     using run = startRun(flags, withoutDefaultTimeout(settings, flags), { prepared: null })
     const { signal } = run
     if (flags.watch) {
@@ -44,11 +44,11 @@ Exit codes: 0 all keys were read and decoded, 1 a key cannot be decoded, 3 a key
         read: async () => readKeys(await cluster.discover({ signal }), []),
         isShown: ({ subject }) => subject.kind === 'metadata-key',
         redact: !flags['no-redact'],
-        asJson: watchesAsJson(outputs),
+        asJson: isJsonWatch(outputs),
         intervalMs,
         signal,
       })
-      process.exitCode = endOfWatch(signal)
+      process.exitCode = finishWatch(signal)
       return
     }
     const { listReportOf, readForList } = await import('./in-snapshot.ts')
@@ -57,7 +57,7 @@ Exit codes: 0 all keys were read and decoded, 1 a key cannot be decoded, 3 a key
     const report = listReportOf(snapshot)
     const damaged = report.keys.some(({ summary }) => summary?.failure != null)
     const unread = report.keys.some(({ error }) => error !== null)
-    const exitCode = interruptedOr(
+    const exitCode = exitCodeUnlessAborted(
       signal,
       damaged ? exitCodes.failed : unread ? exitCodes.inconclusive : exitCodes.passed,
     )

@@ -4,13 +4,13 @@ import * as Args from '@oclif/core/args'
 import { PreflightCommand } from '../../running/base-command.ts'
 import { startRun } from '../../running/command-run.ts'
 import {
-  endOfWatch,
-  interruptedOr,
-  intervalOf,
+  finishWatch,
+  exitCodeUnlessAborted,
+  parseInterval,
   metadataFlags,
   withoutDefaultTimeout,
 } from './metadata-flags.ts'
-import { parseOutputs, watchesAsJson } from '../../output/outputs.ts'
+import { parseOutputs, isJsonWatch } from '../../output/outputs.ts'
 
 export default class MetadataVersions extends PreflightCommand {
   static override summary = 'Compare the metadata versions of the store and all node caches.'
@@ -35,7 +35,7 @@ Exit codes: 0 the store was read through at least one node, 3 it could not be re
     const { flags, argv } = await this.parse(MetadataVersions)
     const settings = this.settingsFrom(await this.readConfig(flags), flags)
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
-    const intervalMs = intervalOf(flags.interval)
+    const intervalMs = parseInterval(flags.interval)
     const keys = argv.length === 0 ? wellKnownKeys : argv.map(String)
     using run = startRun(flags, withoutDefaultTimeout(settings, flags), { prepared: null })
     const { signal } = run
@@ -45,7 +45,7 @@ Exit codes: 0 the store was read through at least one node, 3 it could not be re
     const compare = async () =>
       versionsReport(await cluster.discover({ signal }), keys, new Date().toISOString())
     if (flags.watch) {
-      const asJson = watchesAsJson(outputs)
+      const asJson = isJsonWatch(outputs)
       const { watch, watchLine } = await import('./watch.ts')
       const { versionChanges } = await import('./watch-versions.ts')
       await watch({
@@ -56,11 +56,14 @@ Exit codes: 0 the store was read through at least one node, 3 it could not be re
         intervalMs,
         signal,
       })
-      process.exitCode = endOfWatch(signal)
+      process.exitCode = finishWatch(signal)
       return
     }
     const report = await compare()
-    const exitCode = interruptedOr(signal, report.error === null ? exitCodes.passed : exitCodes.inconclusive)
+    const exitCode = exitCodeUnlessAborted(
+      signal,
+      report.error === null ? exitCodes.passed : exitCodes.inconclusive,
+    )
     const { metadataVersionsPretty } = await import('@restate-preflight/reporters')
     run.finish(report, { outputs, exitCode, pretty: metadataVersionsPretty })
   }

@@ -10,7 +10,7 @@ import {
   type Snapshot,
 } from '@restate-preflight/core'
 import { cachedKeys } from '@restate-preflight/core/helpers'
-import { errorCodes, secondOf } from '@restate-preflight/core/host'
+import { errorCodes, formatUtcSecond } from '@restate-preflight/core/host'
 import { epochKey } from '@restate-preflight/core/model'
 import { type ComparedRun, contentsOfSnapshot, readRegistry } from '@restate-preflight/engine'
 import { readRecording } from '../../connect/source.ts'
@@ -28,7 +28,7 @@ export type Operand =
  * Parses an operand: `store`, a saved snapshot, or a node.
  * @throws PreflightError RP1201 if the operand looks like a file that does not exist.
  */
-export const operandOf = (word: string): Operand => {
+export const parseOperand = (word: string): Operand => {
   if (word === 'store') return { kind: 'store' }
   if (isFile(word)) return { kind: 'file', path: word }
   if (!isWrittenAsFile(word)) return { kind: 'cache', node: word }
@@ -81,7 +81,7 @@ export const readOperand = async (
   const isWanted = (key: string) => keys.length === 0 || keys.includes(key)
   if (operand.kind === 'file') {
     const recording = await readRecording(operand.path)
-    const name = `the snapshot ${operand.path} from ${secondOf(recording.takenAt)}`
+    const name = `the snapshot ${operand.path} from ${formatUtcSecond(recording.takenAt)}`
     const contents = [...contentsOfSnapshot(recording)].filter(([key]) => isWanted(key))
     const unread = [...unreadIn(recording)].filter(([key]) => isWanted(key))
     const registry = isWanted('schema_registry') ? readRegistry(recording) : undefined

@@ -13,7 +13,7 @@ import { printNotice } from '../../output/notices.ts'
 import type { Judging } from '../../check/judging.ts'
 import { limitedSignal } from '../../processes/limited-signal.ts'
 import { openOrExplain } from '../../connect/open-or-explain.ts'
-import { type Prepared, waiversOf } from '../../plugins/prepare.ts'
+import { type Prepared, loadRunWaivers } from '../../plugins/prepare.ts'
 import { onSameCluster } from '../../advice/same-cluster.ts'
 import { buildSnapshotStatus } from '../status/open.ts'
 
@@ -59,7 +59,7 @@ export const createSchedule = (input: ScheduleInput): Schedule => {
         settings,
         prepared,
         // Read again, because waivers are added and expire.
-        waivers: await waiversOf(loaded, settings, prepared.plugins, now()),
+        waivers: await loadRunWaivers(loaded, settings, prepared.plugins, now()),
         tool,
         open: async () => {
           const source = await openOrExplain(settings, prepared.collectors, now)

@@ -83,7 +83,7 @@ export default class Serve extends PreflightCommand {
         .filter(([name]) => judging.includes(name))
         .toSorted(),
     ]
-    const onChosenCluster = await lastingChoice(this.settingsOfWords(configured, flags, argv))
+    const onChosenCluster = await lastingChoice(this.settingsFromArgs(configured, flags, argv))
     const interpret = async (loaded: LoadedConfig) => ({
       loaded,
       history: locationIn(loaded),
@@ -94,7 +94,7 @@ export default class Serve extends PreflightCommand {
         settingsOf: (listedCluster, profile) =>
           onChosenCluster(
             profile === undefined
-              ? this.settingsOfWords(loaded, { ...flags, listedCluster }, argv)
+              ? this.settingsFromArgs(loaded, { ...flags, listedCluster }, argv)
               : this.settingsFrom(loaded, { ...flags, listedCluster, select: undefined }, profile),
           ),
         selection,

@@ -12,7 +12,7 @@ import type { History } from '@restate-preflight/history'
 import type { WatchedCluster, Schedule, Setup } from '@restate-preflight/server'
 import { facts } from '@restate-preflight/core'
 import type { Judging } from '../../check/judging.ts'
-import { prepare, type Prepared, waiversOf } from '../../plugins/prepare.ts'
+import { prepare, type Prepared, loadRunWaivers } from '../../plugins/prepare.ts'
 import { sharePlans } from '../../plugins/shared-plans.ts'
 import { checkPage } from '../../help/check-page.ts'
 import { completerOf, createSchedule } from './schedule.ts'
@@ -51,7 +51,7 @@ export const setupOf = async (input: SetupInput): Promise<Setup> => {
   const preparedFor = sharePlans(loaded, async (own): Promise<Prepared> => {
     const prepared = await prepare(loaded, own, { read: [facts.memberReads], forServe: true })
     // Later errors in this file only affect single checks.
-    await waiversOf(loaded, own, prepared.plugins)
+    await loadRunWaivers(loaded, own, prepared.plugins)
     plugins = prepared.plugins
     return prepared
   })

@@ -2,7 +2,7 @@ import type { LoadedConfig, Settings } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import type { WaiverSet } from '@restate-preflight/engine'
 import { formatCommandError } from '../../running/errors.ts'
-import { prepare, type Prepared, waiversOf } from '../../plugins/prepare.ts'
+import { prepare, type Prepared, loadRunWaivers } from '../../plugins/prepare.ts'
 import type { StreamTraits } from '../../output/streams.ts'
 
 /** The checks whose failures `status` shows. */
@@ -27,7 +27,7 @@ export const prepareStatus = async (
 ): Promise<StatusChecks> => {
   try {
     const prepared = await prepare(loaded, { ...settings, costly: false })
-    return { prepared, waivers: await waiversOf(loaded, settings, prepared.plugins) }
+    return { prepared, waivers: await loadRunWaivers(loaded, settings, prepared.plugins) }
   } catch (error) {
     if (!PreflightError.is(error)) throw error
     process.stderr.write(`No checks were run:\n${formatCommandError(error, [], stderr)}`)

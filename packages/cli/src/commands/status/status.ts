@@ -10,8 +10,8 @@ import { PreflightCommand } from '../../running/base-command.ts'
 import { startRun } from '../../running/command-run.ts'
 import { durationOf } from '../../flags/flag-values.ts'
 import { allFlag, configFlags, connectionFlags, outputFlags, recordFlags } from '../../flags/flags.ts'
-import { endOfWatch } from '../metadata/metadata-flags.ts'
-import { parseOutputs, watchesAsJson } from '../../output/outputs.ts'
+import { finishWatch } from '../metadata/metadata-flags.ts'
+import { parseOutputs, isJsonWatch } from '../../output/outputs.ts'
 import { withDefaultTimeouts } from '../../connect/default-timeouts.ts'
 import { prepareStatus } from './checks.ts'
 import { openAll, openOne, type StatusTarget } from './open.ts'
@@ -91,14 +91,14 @@ export default class Status extends PreflightCommand {
     if (flags.watch) {
       const { printChanges, showInPlace } = await import('./watch.ts')
       const watched = { read: () => clusters.read(), intervalMs, signal }
-      const asJson = watchesAsJson(outputs)
+      const asJson = isJsonWatch(outputs)
       await (streams.stdout.isTerminal && !asJson
         ? // The width may change.
           showInPlace(watched, (status) =>
             pretty(run.completed(status), standardStreams(flags['no-color']).stdout),
           )
         : printChanges(watched, asJson))
-      process.exitCode = endOfWatch(signal)
+      process.exitCode = finishWatch(signal)
       return
     }
     const status = await clusters.read()

@@ -15,7 +15,7 @@ import {
   orderCalls,
   type Slice,
 } from './series.ts'
-import { hasRisen, type Share, totalOf } from './shares.ts'
+import { hasRisen, type FailureCount, totalOf } from './shares.ts'
 import { thresholds } from './thresholds.ts'
 
 /** What the calls of a handler were compared with. */
@@ -88,7 +88,7 @@ export const chooseBaseline = (
 /** The periods that are not clearly worse than the best one, and the long and mild ones that have come and gone. */
 export const ordinaryPeriods = (all: readonly SteadyPeriod[]): readonly SteadyPeriod[] => {
   // A short period proves little, so a few failures are added to each.
-  const atWorst = ({ calls, failed }: Share): number =>
+  const atWorst = ({ calls, failed }: FailureCount): number =>
     (failed + thresholds.outageCalls) / (calls + thresholds.outageCalls)
   const { calls, failed } = totalOf(all)
   const sorted = all.toSorted((a, b) => atWorst(a) - atWorst(b))
@@ -111,7 +111,7 @@ const lengthOf = (slices: readonly Slice[]): number =>
 /** These calls without the time from their first to their last bad call, if the bad calls are too close together for a steady share. */
 export const withoutBurst = (slices: readonly CountedSlice[]): SteadyPeriod => {
   const all = periodOf(slices)
-  const hasFailed = ({ failed }: Share): boolean => failed > 0
+  const hasFailed = ({ failed }: FailureCount): boolean => failed > 0
   const [from, to] = [slices.findIndex(hasFailed), slices.findLastIndex(hasFailed) + 1]
   const burst = periodOf(slices.slice(from, to))
   const span = (burst.calls - 1) / all.calls

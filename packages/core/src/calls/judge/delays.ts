@@ -4,12 +4,12 @@ import { withoutBurst } from './baseline.ts'
 import type { CallEvidence } from './evidence.ts'
 import { hasRecovered } from './recovery.ts'
 import { countOf, countOlder, hasSucceeded, isOpen, quantileSeconds } from './series.ts'
-import { type Share, totalOf } from './shares.ts'
+import { type FailureCount, totalOf } from './shares.ts'
 import { thresholds } from './thresholds.ts'
 
 /** The calls that late calls are compared with. Undefined if the delay is over or was brief, or if it is work that moves. */
-export const beforeDelay = (evidence: CallEvidence): Share | undefined => {
-  const { limits, having, lateSeconds, waits } = evidence
+export const findDelayBaseline = (evidence: CallEvidence): FailureCount | undefined => {
+  const { limits, groupsWith, lateSeconds, waits } = evidence
   const { bad, onsetSeconds, sinceFirst, after, usual, now } = evidence.trends.late
   if (bad.length === 0 || (!bad.some(isOpen) && hasRecovered(sinceFirst, evidence))) return undefined
   // A wait that is acceptable while it is open stays so. An ended call does not show whether it has waited.
@@ -17,13 +17,13 @@ export const beforeDelay = (evidence: CallEvidence): Share | undefined => {
   const end = bad.some(isOpen) ? 0 : changedAgo(...bad).newest
   const halfway = (onsetSeconds + end) / 2
   // The first calls of a batch end before they are late.
-  const done = having('ok').filter((group) => {
+  const done = groupsWith('ok').filter((group) => {
     const { newest } = startedAgo(group)
     return hasSucceeded(group) && newest > halfway && changedAgo(group).newest < halfway / 2
   })
   const moving = [...bad.filter((group) => !isOpen(group) || isInMovingQueue(group)), ...done]
   const isMoving = changedAgo(...moving).newest - end < Math.max(lateSeconds, limits.seconds)
-  const delayed = [...bad, ...having('open')]
+  const delayed = [...bad, ...groupsWith('open')]
   const isBatch =
     isMoving && countOlder(delayed, 'started', halfway) >= thresholds.batchShare * countOf(delayed)
   const isBrief = end > 0 && onsetSeconds - end < limits.seconds

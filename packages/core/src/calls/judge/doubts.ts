@@ -1,13 +1,13 @@
 import type { CallGroup } from '../../model/index.ts'
 import { changedAgo, startedAgo } from './ages.ts'
 import type { CallResult } from './classify.ts'
-import { beforeDelay } from './delays.ts'
+import { findDelayBaseline } from './delays.ts'
 import type { CallEvidence } from './evidence.ts'
 import { recognizeErrors } from './known-errors.ts'
 import { beforeShortRecovery } from './recovery.ts'
 import type { doubtRules } from './rules.ts'
 import { countOf, countOlder, isOpen } from './series.ts'
-import { hasRisen, type Share } from './shares.ts'
+import { hasRisen, type FailureCount } from './shares.ts'
 import { thresholds } from './thresholds.ts'
 import type { CallTrend } from './trend.ts'
 import { hasFewMoreErrors } from './troubles.ts'
@@ -33,10 +33,10 @@ const { largeRise, nearlyHalf, minBaselineCalls } = thresholds
 
 /** The first doubt that applies. */
 export const findDoubt = (evidence: CallEvidence): CallDoubt | undefined => {
-  const { limits, trends, having, releaseSeconds, isNewRelease, waitShares } = evidence
+  const { limits, trends, groupsWith, releaseSeconds, isNewRelease, waitShares } = evidence
   const { failed, retried, late } = trends
   const since = (...results: readonly CallResult[]) =>
-    having(...results).filter((group) => changedAgo(group).newest <= releaseSeconds)
+    groupsWith(...results).filter((group) => changedAgo(group).newest <= releaseSeconds)
   const isLasting = (group: CallGroup): boolean => changedAgo(group).oldest >= limits.seconds
   const exceeds = ({ sinceFirst: own }: CallTrend, share: number): boolean =>
     own.failed >= limits.calls && own.failed > Math.max(share, limits.failingShare ?? 0) * own.calls
@@ -109,7 +109,7 @@ const isRunning = ({ state }: CallGroup): boolean => state === 'running' || stat
 
 const isNewDelay = (evidence: CallEvidence): boolean => {
   const { sinceFirst, onsetSeconds } = evidence.trends.late
-  const earlier = beforeDelay(evidence)
+  const earlier = findDelayBaseline(evidence)
   return (
     earlier !== undefined &&
     earlier.calls >= minBaselineCalls &&
@@ -122,7 +122,7 @@ const isNewDelay = (evidence: CallEvidence): boolean => {
 /** The bad calls of each kind whose share may have risen. A bad start counts against a new release until it has clearly ended. */
 const risingCalls = (evidence: CallEvidence): readonly CallGroup[] => {
   const { trends, isNewRelease, limits } = evidence
-  const mayRise = (usual: Share, now: Share): boolean =>
+  const mayRise = (usual: FailureCount, now: FailureCount): boolean =>
     limits.failingShare === undefined
       ? hasRisen(usual, now, thresholds.doubtfulChance) ||
         hasDoubled(usual, now, evidence) ||
@@ -138,7 +138,11 @@ const risingCalls = (evidence: CallEvidence): readonly CallGroup[] => {
 }
 
 /** With few calls, a short incident cannot be told from the baseline, and keeps even a large rise from being clear. */
-const hasDoubled = (before: Share, { calls, failed }: Share, { limits }: CallEvidence): boolean => {
+const hasDoubled = (
+  before: FailureCount,
+  { calls, failed }: FailureCount,
+  { limits }: CallEvidence,
+): boolean => {
   const usual = before.failed / before.calls
   return failed >= limits.calls && failed / calls >= Math.max(2 * usual, usual + largeRise)
 }

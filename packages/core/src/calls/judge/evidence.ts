@@ -29,7 +29,7 @@ export interface HandlerCalls {
 /** The same calls with their results. */
 export interface ClassifiedCalls extends HandlerCalls, Expectations {
   readonly results: ReadonlyMap<CallGroup, CallResult>
-  readonly having: (...results: readonly CallResult[]) => readonly CallGroup[]
+  readonly groupsWith: (...results: readonly CallResult[]) => readonly CallGroup[]
   /** Calls that wait have their own limit. */
   readonly expectedOf: (group: CallGroup) => Expectations
   /** As in `CallVerdict`. */

@@ -12,7 +12,7 @@ import {
   quantileSeconds,
   orderCalls,
 } from './series.ts'
-import { hasRisen, type Share, totalOf } from './shares.ts'
+import { hasRisen, type FailureCount, totalOf } from './shares.ts'
 import { thresholds } from './thresholds.ts'
 
 /** What a single call of a handler may do. */
@@ -147,7 +147,7 @@ const lateAfter = (usualSeconds: number): number =>
 const endedWith = (code: number, groups: readonly CallGroup[]): readonly CallGroup[] =>
   groups.filter(({ state, error }) => state === 'failed' && error?.status === code)
 
-const timeoutShare = (groups: readonly CallGroup[]): Share => ({
+const timeoutShare = (groups: readonly CallGroup[]): FailureCount => ({
   calls: countOf(groups.filter((group) => !isOpen(group))),
   failed: countOf(endedWith(timeoutCode, groups)),
 })

@@ -8,7 +8,7 @@ import { changedAgo, startedAgo } from './ages.ts'
 import type { HandlerCalls } from './evidence.ts'
 import type { CallVerdict } from './judge.ts'
 import { countOf, countOlder, hasSucceeded, isOpen } from './series.ts'
-import { hasRisen, type Share } from './shares.ts'
+import { hasRisen, type FailureCount } from './shares.ts'
 import { thresholds } from './thresholds.ts'
 
 type CallsWithVerdict = HandlerCalls & CallVerdict
@@ -108,7 +108,7 @@ const leftByIncidents = (
   hanging: readonly CallGroup[],
   { groups, releaseSeconds, limits }: CallsWithVerdict,
 ): readonly CallGroup[] => {
-  const shareBetween = (oldest: number, newest: number): Share => {
+  const shareBetween = (oldest: number, newest: number): FailureCount => {
     const count = (own: readonly CallGroup[]): number =>
       countOlder(own, 'started', newest) - countOlder(own, 'started', oldest + 0.001)
     return { calls: count(groups), failed: count(hanging) }

@@ -46,11 +46,11 @@ export interface CallVerdict {
 /** Judges the calls of a handler. */
 export const judgeCalls = (calls: HandlerCalls): CallVerdict => {
   const classified = classifyAll(calls)
-  const { groups, limits, releaseSeconds, results, having, lateSeconds, isNewRelease } = classified
+  const { groups, limits, releaseSeconds, results, groupsWith, lateSeconds, isNewRelease } = classified
   const { usualWaits, waitShares } = classified
   const isOwn = (group: CallGroup): boolean => changedAgo(group).oldest <= releaseSeconds
   const settled = groups.filter((group) => results.get(group) !== 'open')
-  const pending = having('open', 'retried').filter(isOwn)
+  const pending = groupsWith('open', 'retried').filter(isOwn)
   const pendingSeconds = Math.max(
     undecidedSeconds(pending, classified),
     startedAgo(...pending.filter((group) => usualWaits.has(group))).oldest,
@@ -63,7 +63,7 @@ export const judgeCalls = (calls: HandlerCalls): CallVerdict => {
   const proven = settled.filter((group) => isOwn(group) && !isLeftWaiting(group))
   const provenCalls = countOlder(proven, 'started', pendingSeconds)
 
-  const isCalm = having('ok').length === groups.length && (waitShares?.rise ?? 'none') === 'none'
+  const isCalm = groupsWith('ok').length === groups.length && (waitShares?.rise ?? 'none') === 'none'
   const evidence = limits.isOff || isCalm ? undefined : gatherEvidence(classified)
   const [trouble, doubt] = evidence === undefined ? [] : [findTrouble(evidence), findDoubt(evidence)]
   const { usual, now } = (trouble ? evidence?.trends[trouble.result] : evidence?.overall) ?? {}
@@ -110,16 +110,16 @@ const classifyAll = (calls: HandlerCalls): ClassifiedCalls => {
   const usualWaits = new Set([...open.all].filter(isUsual))
   const long = usualLongCalls(calls, results, expected.usualSeconds)
   for (const group of [...long, ...findWorkingLoops(calls, results)]) results.set(group, 'ok')
-  const having = (...wanted: readonly CallResult[]) =>
+  const groupsWith = (...wanted: readonly CallResult[]) =>
     groups.filter((group) => wanted.includes(results.get(group) ?? 'open'))
-  return { ...calls, ...expected, results, having, expectedOf, usualWaits, waitShares: waits.shares }
+  return { ...calls, ...expected, results, groupsWith, expectedOf, usualWaits, waitShares: waits.shares }
 }
 
 const summarize = (
   parts: Slice['parts'],
-  { having, usualSeconds, lateSeconds }: ClassifiedCalls,
+  { groupsWith, usualSeconds, lateSeconds }: ClassifiedCalls,
 ): Baseline => {
-  const errors = new Set(having('failed', 'refused', 'deferred', 'retried'))
+  const errors = new Set(groupsWith('failed', 'refused', 'deferred', 'retried'))
   const { oldest, newest } = changedAgo(...new Set(parts.map(({ group }) => group)))
   const known = (seconds: number): number | null => (seconds < Infinity ? seconds : null)
   return {

@@ -1,5 +1,5 @@
 import type { Ages, CallGroup } from '../../model/index.ts'
-import { type Share, totalOf } from './shares.ts'
+import { type FailureCount, totalOf } from './shares.ts'
 import { thresholds } from './thresholds.ts'
 
 /** The calls of one moment, or of a time in which their order is not known. Its counts can be fractions. */
@@ -15,7 +15,7 @@ interface Part {
 }
 
 /** A slice whose calls are counted as good or bad. */
-export interface CountedSlice extends Slice, Share {}
+export interface CountedSlice extends Slice, FailureCount {}
 
 /** The calls in the order of time, oldest first. Those between the first and the last call of a group are spread evenly. */
 export const orderCalls = (
@@ -90,7 +90,7 @@ export const groupsIn = (slices: readonly Slice[]): readonly CallGroup[] => [
 ]
 
 /** A time in which the share of bad calls was steady. */
-export interface SteadyPeriod extends Share {
+export interface SteadyPeriod extends FailureCount {
   readonly slices: readonly CountedSlice[]
 }
 

@@ -1,18 +1,21 @@
 import { thresholds } from './thresholds.ts'
 
 /** How many of some calls have failed. */
-export interface Share {
+export interface FailureCount {
   readonly calls: number
   readonly failed: number
 }
 
 /** A limit as a baseline that leaves no doubt. */
-export const fixedShare = (share: number): Share => ({ calls: 100_000, failed: Math.round(100_000 * share) })
+export const fixedShare = (share: number): FailureCount => ({
+  calls: 100_000,
+  failed: Math.round(100_000 * share),
+})
 
 /** Whether the share of failures has risen enough to matter, and too much to be explained by this chance. */
 export const hasRisen = (
-  before: Share,
-  after: Share,
+  before: FailureCount,
+  after: FailureCount,
   chance: number,
   minRise: number = thresholds.releaseRise,
 ): boolean =>
@@ -22,13 +25,13 @@ export const hasRisen = (
   pValueOf(before, after) < chance
 
 /** The sum of these shares, in whole calls. */
-export const totalOf = (all: readonly Share[]): Share => ({
+export const totalOf = (all: readonly FailureCount[]): FailureCount => ({
   calls: Math.round(all.reduce((sum, { calls }) => sum + calls, 0)),
   failed: Math.round(all.reduce((sum, { failed }) => sum + failed, 0)),
 })
 
 /** Fisher's exact test, one-sided: the chance that at least as many of all failures fall on the later calls, if both fail equally often. */
-export const pValueOf = (before: Share, after: Share): number => {
+export const pValueOf = (before: FailureCount, after: FailureCount): number => {
   const failed = before.failed + after.failed
   /** The chance of x + 1 later failures, divided by that of x. Binomial coefficients themselves would overflow. */
   const ratio = (x: number): number =>

@@ -11,7 +11,7 @@ import {
   divideIntoPeriods,
   type Slice,
 } from './series.ts'
-import { hasRisen, type Share, totalOf } from './shares.ts'
+import { hasRisen, type FailureCount, totalOf } from './shares.ts'
 import { thresholds } from './thresholds.ts'
 
 /** How the share of one kind of bad calls has developed. */
@@ -35,7 +35,7 @@ export interface CallTrend {
   readonly before: SteadyPeriod
   readonly after: SteadyPeriod
   /** All calls, with those that the baseline leaves out. */
-  readonly all: Share
+  readonly all: FailureCount
   /** Whether the release has had no period that was much better than the last one. */
   readonly isSinceRelease: boolean
   /** Whether the release was clearly worse than the time before it, except for lulls, which many calls have by chance. */

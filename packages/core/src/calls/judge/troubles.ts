@@ -1,7 +1,7 @@
 import type { CallGroup } from '../../model/index.ts'
 import { changedAgo, startedAgo } from './ages.ts'
 import { chooseBaseline } from './baseline.ts'
-import { beforeDelay, isInMovingQueue, isMerelySlow, mostlyHang } from './delays.ts'
+import { findDelayBaseline, isInMovingQueue, isMerelySlow, mostlyHang } from './delays.ts'
 import type { CallEvidence } from './evidence.ts'
 import { recognizeErrors } from './known-errors.ts'
 import { hasRecovered, isLockedOut } from './recovery.ts'
@@ -18,12 +18,12 @@ import {
   divideIntoPeriods,
   orderCalls,
 } from './series.ts'
-import { fixedShare, hasRisen, type Share, totalOf } from './shares.ts'
+import { fixedShare, hasRisen, type FailureCount, totalOf } from './shares.ts'
 import { thresholds } from './thresholds.ts'
 import type { CallTrend } from './trend.ts'
 
 /** Clearly more calls than usual have a bad result. */
-export interface Trouble extends Share {
+export interface Trouble extends FailureCount {
   readonly rule: keyof typeof outageRules
   readonly result: 'retried' | 'failed' | 'refused' | 'stuck' | 'late'
   /** The bad calls. The group that describes them best is the last. */
@@ -100,12 +100,12 @@ const lockedOut = ({ limits, trends: { stuck }, results }: CallEvidence): Match 
 }
 
 const endedBadly = (result: 'failed' | 'refused', evidence: CallEvidence): Match | undefined => {
-  const { limits, having, results } = evidence
+  const { limits, groupsWith, results } = evidence
   const trend = evidence.trends[result]
   const match = (rule: Match['rule'], applies: boolean): Match | undefined =>
     applies ? { rule, result, trend, period: trend.sinceFirst } : undefined
   // A slow handler would seem to have only its quick errors.
-  const open = having('open').filter((group) => startedAgo(group).newest <= beginningOf(trend))
+  const open = groupsWith('open').filter((group) => startedAgo(group).newest <= beginningOf(trend))
   const now = { calls: trend.now.calls + countOf(open), failed: trend.now.failed }
   if (now.failed < limits.calls) return undefined
   // A past in which no call worked is an incident, and no baseline.
@@ -120,7 +120,7 @@ const endedBadly = (result: 'failed' | 'refused', evidence: CallEvidence): Match
     now.failed >= thresholds.manyCalls && (isBlamed(trend, evidence) || 2 * now.failed > now.calls)
   return (
     match('more-refusals', hasClearRise && (hasLimit || isOwnFault)) ??
-    match('only-refusals', isMost && having('ok', 'late').length === 0)
+    match('only-refusals', isMost && groupsWith('ok', 'late').length === 0)
   )
 }
 
@@ -128,7 +128,7 @@ const late = (evidence: CallEvidence): Match | undefined => {
   const { isDurationSet } = evidence
   const trend = evidence.trends.late
   const { sinceFirst: period } = trend
-  const earlier = beforeDelay(evidence)
+  const earlier = findDelayBaseline(evidence)
   if (earlier === undefined || (!isDurationSet && !isBlamed(trend, evidence) && isMerelySlow(evidence)))
     return undefined
   return isClearRise(isDurationSet ? fixedShare(0) : earlier, period, trend, evidence)
@@ -138,16 +138,16 @@ const late = (evidence: CallEvidence): Match | undefined => {
 
 /** The unbroken streak of bad calls after the last success, of whatever kinds. Later calls can extend it, but only a success ends it. */
 const withoutSuccess = (evidence: CallEvidence): Match | undefined => {
-  const { groups, having, results, releaseSeconds, overall, limits } = evidence
+  const { groups, groupsWith, results, releaseSeconds, overall, limits } = evidence
   const answered = groups.filter(
     (group) => hasSucceeded(group) || (!isOpen(group) && results.get(group) === 'ok'),
   )
-  const hanging = having('late').filter((group) => isOpen(group) && !isInMovingQueue(group))
-  const bad = new Set([...having('failed', 'retried', 'stuck'), ...hanging])
+  const hanging = groupsWith('late').filter((group) => isOpen(group) && !isInMovingQueue(group))
+  const bad = new Set([...groupsWith('failed', 'retried', 'stuck'), ...hanging])
   const since = Math.min(changedAgo(...answered).newest, releaseSeconds)
   if (answered.length === 0 || startedAgo(...bad).newest >= since) return undefined
   const series = counting(
-    orderCalls(having('ok', 'open', 'failed', 'retried', 'stuck', 'late'), 'started'),
+    orderCalls(groupsWith('ok', 'open', 'failed', 'retried', 'stuck', 'late'), 'started'),
     (group) => bad.has(group),
   )
   const later = series.filter(({ ageSeconds }) => ageSeconds < since)
@@ -166,7 +166,12 @@ const withoutSuccess = (evidence: CallEvidence): Match | undefined => {
     : undefined
 }
 
-const isClearRise = (usual: Share, now: Share, trend: CallTrend, evidence: CallEvidence): boolean => {
+const isClearRise = (
+  usual: FailureCount,
+  now: FailureCount,
+  trend: CallTrend,
+  evidence: CallEvidence,
+): boolean => {
   const { limits } = evidence
   const { totalChance, clearChance, firstChance, searchedChance, releaseRise, largeRise } = thresholds
   if (now.failed < limits.calls) return false

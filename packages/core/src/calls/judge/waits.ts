@@ -21,7 +21,7 @@ import {
   orderCalls,
   type Slice,
 } from './series.ts'
-import { hasRisen, type Share, totalOf } from './shares.ts'
+import { hasRisen, type FailureCount, totalOf } from './shares.ts'
 import { thresholds } from './thresholds.ts'
 
 /** The waits that are part of the work of a handler. */
@@ -36,8 +36,8 @@ export interface Waits {
 /** How many calls still wait for a promise or signal, and how many of the earlier calls waited as long. Both count them as `failed`. */
 export interface WaitShares {
   readonly groups: readonly CallGroup[]
-  readonly before: Share
-  readonly after: Share
+  readonly before: FailureCount
+  readonly after: FailureCount
   readonly rise: (typeof rises)[number]
   /** Whether a rise would have come with the release. */
   readonly isOfRelease: boolean
@@ -159,19 +159,19 @@ const isUnanswered = (group: CallGroup, { open, lateSeconds }: Subject): boolean
 const isAtWork = ({ state, error }: CallGroup): boolean =>
   (state === 'running' || state === 'in-step') && error === undefined
 
-const countIn = ({ slices }: SteadyPeriod, isMeant: (group: CallGroup) => boolean): Share =>
+const countIn = ({ slices }: SteadyPeriod, isMeant: (group: CallGroup) => boolean): FailureCount =>
   totalOf(counting(slices, isMeant))
 
 /** Shares drift in the course of a day, so a share must double or rise by ten points. */
-const exceeds = (before: Share, after: Share, chance: number): boolean =>
+const exceeds = (before: FailureCount, after: FailureCount, chance: number): boolean =>
   after.failed > 0 &&
   hasRisen(before, after, chance, Math.min(thresholds.largeRise, before.failed / before.calls))
 
-const isClearRise = (before: Share, after: Share, isOfRelease: boolean): boolean =>
+const isClearRise = (before: FailureCount, after: FailureCount, isOfRelease: boolean): boolean =>
   exceeds(before, after, isOfRelease ? thresholds.clearChance : thresholds.searchedChance)
 
 /** More calls of the release do not make up for few earlier ones, so only a large or a nearly clear rise keeps it from passing. */
-const mayHaveRisen = (before: Share, after: Share): boolean =>
+const mayHaveRisen = (before: FailureCount, after: FailureCount): boolean =>
   exceeds(before, after, before.failed === 0 ? Infinity : thresholds.blameChance) ||
   hasRisen(before, after, doubtfulChance, thresholds.excludedRise)
 
@@ -213,7 +213,7 @@ const selectComparable = (seconds: number, { groups, releaseSeconds }: Subject):
 
 /** Waits that have clearly come and gone were an incident, however small their share was. */
 const withoutEndedWaits = (past: readonly CountedSlice[], now: SteadyPeriod): readonly CountedSlice[] => {
-  const hasWaits = ({ failed }: Share): boolean => failed > 0
+  const hasWaits = ({ failed }: FailureCount): boolean => failed > 0
   if (hasWaits(now) || now.calls < thresholds.recoveryCalls || !past.some(hasWaits)) return past
   const [from, to] = [past.findIndex(hasWaits), past.findLastIndex(hasWaits) + 1]
   const [others, during] = [past.toSpliced(from, to - from), totalOf(past.slice(from, to))]

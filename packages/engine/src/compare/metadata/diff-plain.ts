@@ -12,7 +12,7 @@ import {
 
 /** Values can have any number of leaves. For more differences, compare the values directly. */
 const maxChanges = 200
-const maxLeaf = 120
+const maxLeafLength = 120
 
 /**
  * A value without a typed decoder, compared by the paths of its leaves. The items of an unordered list are matched by their ID or name.
@@ -108,5 +108,5 @@ const hasParts = (part: Part | undefined): part is Part<Container> => isContaine
 const shorten = (value: Json | undefined): string | null => {
   if (value === undefined) return null
   const text = write(value)
-  return text.length > maxLeaf ? `${text.slice(0, maxLeaf)}…` : text
+  return text.length > maxLeafLength ? `${text.slice(0, maxLeafLength)}…` : text
 }

@@ -13,7 +13,7 @@ import {
 } from '@restate-preflight/core/host'
 import { explainsOutage } from '../../judge/explained.ts'
 import type { Observations } from '../scope/examination.ts'
-import { listSevereDrafts, sampleText } from '../scope/services.ts'
+import { listSevereDrafts, noteSampling } from '../scope/services.ts'
 import type { OutageReport, Wording } from './outage-report.ts'
 
 const maxListed = 100
@@ -82,7 +82,7 @@ const handlersWording = (
     effect: [
       beginningOf(outages),
       callsOf(outages),
-      ...sampleText(observations.snapshot),
+      ...noteSampling(observations.snapshot),
       ...(nodes.length === 0 ? [] : [`They run on ${listNodes(nodes, nameOf)}.`]),
       ...(cause === undefined
         ? []

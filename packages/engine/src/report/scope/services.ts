@@ -74,7 +74,7 @@ const summaryOf = (
   const problems = found.length === 0 ? [] : [`The service checks found ${counted(found.length, 'problem')}.`]
   if (count === 0) return problems[0] ?? 'No service is registered.'
   if (count !== undefined && outcomes !== undefined)
-    return [endedText(outcomes, snapshot), ...sampleText(snapshot), ...problems].join(' ')
+    return [endedText(outcomes, snapshot), ...noteSampling(snapshot), ...problems].join(' ')
   const stuck = [facts.failingCalls, facts.callsWithoutSlot, facts.deadlockedCalls]
   // A run with only some checks does not read all of these.
   if (count === undefined || !isComplete || stuck.some((fact) => valueOf(snapshot, fact) === undefined))
@@ -83,7 +83,7 @@ const summaryOf = (
 }
 
 /** A sentence if only a sample of the calls was read. */
-export const sampleText = (snapshot: Snapshot): readonly string[] =>
+export const noteSampling = (snapshot: Snapshot): readonly string[] =>
   [valueOf(snapshot, facts.outcomes)?.sample ?? []]
     .flat()
     .map(
