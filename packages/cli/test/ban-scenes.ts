@@ -55,10 +55,10 @@ export const acme = definePlugin('acme', [
   defineCheck({
     id: 'acme/names-are-short',
     should: 'the cluster has a name that the start script accepts',
-    facts: { register: facts.nodesConfiguration },
+    facts: { configuration: facts.nodesConfiguration },
     messages: { long: { summary: 'The name is too long', keepNodesRunning: true } },
-    run: ({ facts: { register }, report }) => {
-      if (register.clusterName.length > 40) report('long', {})
+    run: ({ facts: { configuration }, report }) => {
+      if (configuration.clusterName.length > 40) report('long', {})
     },
   }),
   defineCheck({

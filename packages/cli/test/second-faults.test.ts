@@ -82,7 +82,7 @@ const print = async (fix: readonly ActionText[], cluster: ClusterBuilder) => {
   const check = defineCheck({
     id: 'test/steps',
     should: 'no step is needed',
-    facts: { register: facts.nodesConfiguration },
+    facts: { configuration: facts.nodesConfiguration },
     settleMs: 0,
     run: ({ report }) => report('Steps are needed', { fix }),
   })

@@ -158,10 +158,10 @@ describe('a table of a check that compares', () => {
   const kept = defineCheck({
     id: 'sample/nodes-kept',
     should: 'no node was removed',
-    facts: { register: facts.nodesConfiguration },
+    facts: { configuration: facts.nodesConfiguration },
     run({ facts, previous, report }) {
-      const before = previous('register')?.nodes.length ?? 0
-      if (facts.register.nodes.length < before) report(`There were ${before} nodes`)
+      const before = previous('configuration')?.nodes.length ?? 0
+      if (facts.configuration.nodes.length < before) report(`There were ${before} nodes`)
     },
   })
 

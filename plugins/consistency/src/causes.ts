@@ -53,7 +53,7 @@ export const versionFell = (key: string): Cause => ({
 })
 
 /** The node runs with a later generation than nodes_config has. */
-export const registerIsBehind = (node: string): Cause => ({
+export const nodesConfigIsBehind = (node: string): Cause => ({
   check: 'consistency/generation-current',
   target: { kind: 'node', id: node },
 })

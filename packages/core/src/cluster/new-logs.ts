@@ -9,10 +9,10 @@ import { nodeKey } from '../snapshot/snapshot.ts'
  */
 export const canCreateLogs = (
   { defaultProvider }: Logs,
-  register: NodesConfiguration,
+  configuration: NodesConfiguration,
   lifecycle: Lifecycle,
 ): boolean => {
   if (defaultProvider.kind !== 'replicated') return true
-  const nodes = register.nodes.filter(({ id }) => lifecycle.nodes.get(nodeKey(id))?.state === 'serving')
-  return canStoreLogs({ ...register, nodes }, defaultProvider.replication)
+  const nodes = configuration.nodes.filter(({ id }) => lifecycle.nodes.get(nodeKey(id))?.state === 'serving')
+  return canStoreLogs({ ...configuration, nodes }, defaultProvider.replication)
 }

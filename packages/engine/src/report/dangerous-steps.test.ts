@@ -13,7 +13,7 @@ import { aged, run, sourceOf } from '../../test/runs.ts'
 const custom = defineCheck({
   id: 'test/custom',
   should: 'the value is correct',
-  facts: { register: facts.nodesConfiguration },
+  facts: { configuration: facts.nodesConfiguration },
   run: ({ report }) =>
     report('The value is wrong', {
       fix: [
@@ -121,7 +121,7 @@ it.each([
   const check = defineCheck({
     id: 'test/damage',
     should: 'nothing is damaged',
-    facts: { register: facts.nodesConfiguration },
+    facts: { configuration: facts.nodesConfiguration },
     messages: { damaged: { summary: 'Damaged', keepNodesRunning: true }, other: { summary: 'Other' } },
     run: ({ report }) => {
       report('damaged', {}, { targets: [{ kind: 'metadata-key', id }] })

@@ -114,18 +114,18 @@ const isUpgraded = defineCheck({
   id: 'test/upgraded',
   should: 'all nodes run the same version',
   severity: 'info',
-  facts: { register: facts.nodesConfiguration },
+  facts: { configuration: facts.nodesConfiguration },
   run({ facts, report }) {
-    if (new Set(facts.register.nodes.map(({ binaryVersion }) => binaryVersion)).size > 1)
+    if (new Set(facts.configuration.nodes.map(({ binaryVersion }) => binaryVersion)).size > 1)
       report('two versions')
   },
 })
 
 describe('waiting', () => {
   it('waits for a check whose findings are only information', async () => {
-    const upgrading = clusterBuilder().change(facts.nodesConfiguration, (register) => ({
-      ...register,
-      nodes: register.nodes.map((node) => (node.id === 3 ? { ...node, binaryVersion: '1.8.0' } : node)),
+    const upgrading = clusterBuilder().change(facts.nodesConfiguration, (configuration) => ({
+      ...configuration,
+      nodes: configuration.nodes.map((node) => (node.id === 3 ? { ...node, binaryVersion: '1.8.0' } : node)),
     }))
     expect(await wait([upgrading, clusterBuilder()], ['test/upgraded'])).toMatchObject({
       met: true,

@@ -95,9 +95,9 @@ it.each([0, 20_000])(
     const moving = () =>
       clusterBuilder()
         .down('N3')
-        .change(facts.nodesConfiguration, (register) => ({
-          ...register,
-          version: register.version + reads++,
+        .change(facts.nodesConfiguration, (configuration) => ({
+          ...configuration,
+          version: configuration.version + reads++,
         }))
     const { answer, because } = await askCluster({
       source: { live: true, collect: async () => moving().build() },
@@ -316,7 +316,7 @@ it.each(['is cancelled', 'runs out of time'])(
     const check = defineCheck({
       id: 'test/guard',
       should: 'nodes accept the metadata',
-      facts: { register: facts.nodesConfiguration },
+      facts: { configuration: facts.nodesConfiguration },
       settleMs: 1_000,
       messages: { refused: { summary: 'No node accepts a value', keepNodesRunning: true } },
       run: ({ report }) => (reads > 1 ? report('refused', {}) : undefined),

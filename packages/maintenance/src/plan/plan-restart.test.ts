@@ -56,7 +56,7 @@ it('does not show how to restart the nodes while they may not start again', asyn
   const check = defineCheck({
     id: 'test/guard',
     should: 'nodes can restart',
-    facts: { register: facts.nodesConfiguration },
+    facts: { configuration: facts.nodesConfiguration },
     messages: { damaged: { summary: 'A value is damaged', fix: ['Repair it.'], keepNodesRunning: true } },
     run: ({ report }) => report('damaged', {}),
   })

@@ -214,7 +214,7 @@ describe('a rolling restart', () => {
     const check = defineCheck({
       id: 'test/guard',
       should: 'nodes can restart',
-      facts: { register: facts.nodesConfiguration },
+      facts: { configuration: facts.nodesConfiguration },
       messages: { damaged: { summary: 'A value is damaged', fix: ['Repair it.'], keepNodesRunning: true } },
       run: ({ report }) => report('damaged', {}),
     })

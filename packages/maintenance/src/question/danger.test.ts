@@ -10,23 +10,23 @@ import { askCluster, type AskInput } from '../can-i/ask.ts'
 const check = defineCheck({
   id: 'test/guard',
   should: 'nodes accept the metadata',
-  facts: { register: facts.nodesConfiguration },
+  facts: { configuration: facts.nodesConfiguration },
   settleMs: 15_000,
   transitional: true,
   messages: {
     refused: { summary: 'No node accepts a value', keepNodesRunning: true },
     slow: { summary: 'A node is slow' },
   },
-  run({ facts: { register }, report }) {
+  run({ facts: { configuration }, report }) {
     report('slow', {})
-    if (register.clusterName === 'refused') report('refused', {})
+    if (configuration.clusterName === 'refused') report('refused', {})
   },
 })
 
 const certain = defineCheck({
   id: 'test/value',
   should: 'the value is correct',
-  facts: { register: facts.nodesConfiguration },
+  facts: { configuration: facts.nodesConfiguration },
   settleMs: 0,
   messages: { wrong: { summary: 'The value is wrong', keepNodesRunning: true } },
   run: ({ report }) => report('wrong', {}),
@@ -76,7 +76,7 @@ describe('a finding that forbids restarts', () => {
       id: 'test/compared',
       should: 'the name of the cluster stays the same',
       phase: 'compared',
-      facts: { register: facts.nodesConfiguration, earlier: facts.earlierSnapshot },
+      facts: { configuration: facts.nodesConfiguration, earlier: facts.earlierSnapshot },
       messages: { renamed: { summary: 'The cluster has another name', keepNodesRunning: true } },
       run({ facts: { earlier }, report }) {
         if (earlier.nodes.length === 0) report('renamed', {})
@@ -109,7 +109,7 @@ describe('a finding that forbids restarts', () => {
     const failing = defineCheck({
       id: 'test/failing',
       should: 'the value is correct',
-      facts: { register: facts.nodesConfiguration },
+      facts: { configuration: facts.nodesConfiguration },
       messages: { wrong: { summary: 'The value is wrong', keepNodesRunning: true } },
       run() {
         throw new Error('no value')
@@ -149,7 +149,7 @@ describe('a finding that forbids restarts', () => {
   const undecided = defineCheck({
     id: 'test/undecided',
     should: 'the value is correct',
-    facts: { register: facts.nodesConfiguration },
+    facts: { configuration: facts.nodesConfiguration },
     messages: { wrong: { summary: 'The value is wrong', keepNodesRunning: true } },
     run: ({ unknown }) => unknown('there is no value'),
   })

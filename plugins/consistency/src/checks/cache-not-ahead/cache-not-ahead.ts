@@ -32,10 +32,10 @@ export const cacheNotAhead = defineCheck({
     idents: facts.ident,
     after: facts.storedAfter,
     stored: facts.stored,
-    register: facts.nodesConfiguration,
+    configuration: facts.nodesConfiguration,
     lostCodecs: facts.lostRegistryCodecs,
   },
-  absence: { handled: ['stored'], spared: ['idents', 'register', 'lostCodecs'] },
+  absence: { handled: ['stored'], spared: ['idents', 'configuration', 'lostCodecs'] },
   messages: {
     'cache-ahead': {
       keepNodesRunning: true,
@@ -68,7 +68,7 @@ export const cacheNotAhead = defineCheck({
       const held = available('stored').get(key)
       return held?.bodyVersion != null && held.version !== held.bodyVersion && held.bodyVersion >= cached
     }
-    const isExternal = available('register').values().some(hasExternalMetadataStore)
+    const isExternal = available('configuration').values().some(hasExternalMetadataStore)
     // Metadata servers crash if nodes_config gets a lower version than they have seen (`kv_memory_storage.rs`), and a repair starts low.
     const writable = ahead.filter(({ key }) => isExternal || key !== 'nodes_config')
     const repairKey = ({ key, cached, stored }: (typeof ahead)[number]): readonly ActionText[] => {

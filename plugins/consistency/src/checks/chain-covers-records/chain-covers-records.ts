@@ -34,7 +34,7 @@ export const chainCoversRecords = defineCheck({
     earlier: facts.earlierSnapshot,
     views: facts.clusterState,
     table: facts.partitionTable,
-    register: facts.nodesConfiguration,
+    configuration: facts.nodesConfiguration,
   },
   applies: { restate: versionsWith('loglet-table') },
   absence: { spared: ['earlier', 'views', 'tails'] },
@@ -97,7 +97,7 @@ export const chainCoversRecords = defineCheck({
         ...copies.filter(
           ({ segment, tail }) => tail > firstOffset && chain.every(({ index }) => index < segment),
         ),
-        ...findDroppedCopies(chain, copies, facts.register),
+        ...findDroppedCopies(chain, copies, facts.configuration),
       ]
       if (unlisted.length > 0) {
         const segment = Math.max(...unlisted.map((copy) => copy.segment))

@@ -8,7 +8,7 @@ export const downgradePossible = defineCheck({
   tags: ['versions'],
   onRequest: true,
   severity: 'high',
-  facts: { register: facts.nodesConfiguration, views: facts.clusterState, settings: facts.settings },
+  facts: { configuration: facts.nodesConfiguration, views: facts.clusterState, settings: facts.settings },
   absence: { handled: ['settings', 'views'] },
   settleMs: 0,
   options: freshness,
@@ -34,8 +34,8 @@ export const downgradePossible = defineCheck({
     },
   },
   run({ facts, options, available, report, unknown, notApplicable }) {
-    const { register } = facts
-    const newest = versionsInUse(register)[0]?.version
+    const { configuration } = facts
+    const newest = versionsInUse(configuration)[0]?.version
     if (newest === undefined || minorOf(newest).endsWith('.0'))
       return notApplicable('there is no previous minor version')
     const views = freshViews(available('views'), options.maxAgeMs)
@@ -48,7 +48,7 @@ export const downgradePossible = defineCheck({
         ({ enabledFeatures }) =>
           enabledFeatures ?? unknown('the snapshot does not contain the features of partitions'),
       ),
-      ...(register.features ?? []),
+      ...(configuration.features ?? []),
     ])
     const wayBack = releasesOfMinor(newest)[0]?.wayBack
     const previous = wayBack?.version ?? `${minorOf(newest, -1)}.0`
@@ -62,10 +62,10 @@ export const downgradePossible = defineCheck({
       const oldest = lacking.reduce((a, { version }) => (isBefore(a, version) ? version : a), previous)
       return report('needs-newer', { previous, oldest, features: lacking.map(({ feature }) => feature) })
     }
-    if (nodesWithout(register, 'cluster-features').length > 0)
+    if (nodesWithout(configuration, 'cluster-features').length > 0)
       return unknown('servers older than 1.7 do not report their features')
     if (wayBack === undefined) return unknown(`it is unknown what a downgrade from ${newest} needs`)
-    if (settings.length < register.nodes.length) return unknown('not all nodes report their settings')
+    if (settings.length < configuration.nodes.length) return unknown('not all nodes report their settings')
     // Only used when a node is created. Versions before 1.7 do not find partitions in this layout (`cluster_marker.rs`).
     if (
       !hasAbility(previous, 'separate-databases') &&

@@ -21,7 +21,7 @@ export const featuresKept = defineCheck({
   should: 'the cluster keeps its features, and no server can delete them',
   tags: ['metadata', 'versions', 'gate'],
   severity: 'critical',
-  facts: { register: facts.nodesConfiguration, earlier: facts.earlierSnapshot },
+  facts: { configuration: facts.nodesConfiguration, earlier: facts.earlierSnapshot },
   absence: { spared: ['earlier'] },
   messages: {
     'features-lost': {
@@ -80,14 +80,14 @@ export const featuresKept = defineCheck({
     },
   },
   run({ target, facts, available, nameOf, report }) {
-    const { register } = facts
+    const { configuration } = facts
     // Not read with `look`, because without an earlier snapshot, nothing is missing from the evidence.
     const earlier = available('earlier').get(clusterSubject)
-    const older = nodesWithout(register, 'cluster-features')
-    const features = register.features ?? []
-    const data = { version: register.version, after: features, servers: describeServers(older, nameOf) }
+    const older = nodesWithout(configuration, 'cluster-features')
+    const features = configuration.features ?? []
+    const data = { version: configuration.version, after: features, servers: describeServers(older, nameOf) }
     const targets = [target, ...nodeTargets(older)]
-    if (earlier !== undefined && !isOtherCluster(earlier, register.clusterFingerprint)) {
+    if (earlier !== undefined && !isOtherCluster(earlier, configuration.clusterFingerprint)) {
       const sighting = earlier.metadata?.featureSighting
       const before = earlier.metadata?.features ?? []
       const inMemory = sighting?.features ?? before
@@ -109,7 +109,7 @@ export const featuresKept = defineCheck({
     if (features.length > 0 && older.length > 0) {
       report('features-at-risk', data, { targets, severity: 'high' })
     }
-    if (register.features === null && older.length < register.nodes.length) {
+    if (configuration.features === null && older.length < configuration.nodes.length) {
       report('features-unknown', data, { targets, severity: 'medium' })
     }
   },

@@ -12,7 +12,7 @@ export const generationCurrent = defineCheck({
   per: 'node',
   facts: {
     ident: facts.ident,
-    register: facts.nodesConfiguration,
+    configuration: facts.nodesConfiguration,
     idents: facts.ident,
     stored: facts.stored,
   },
@@ -55,7 +55,7 @@ export const generationCurrent = defineCheck({
     if (!isRegistered(nodes, target)) return notApplicable(notRegistered)
     const own = facts.ident.nodeId
     if (own === null) return notApplicable('it has not joined yet')
-    const registered = facts.register.nodes.find(({ id }) => id === own.id)
+    const registered = facts.configuration.nodes.find(({ id }) => id === own.id)
     if (registered === undefined) return notApplicable(notRegistered)
     const { currentGeneration } = registered
     if (own.generation === currentGeneration.generation) return
@@ -64,14 +64,14 @@ export const generationCurrent = defineCheck({
       const address = nodes.find(({ key }) => key === target.id)?.address ?? registered.address
       return report('superseded', { ...data, address }, { severity: 'high' })
     }
-    const { version } = facts.register
+    const { version } = facts.configuration
     const stored = available('stored').get('nodes_config')
     // Otherwise, nodes_config is from the cache of a node, which may be old.
     if (stored?.bodyVersion == null) return unknown('nodes_config could not be read from the metadata store')
     const idents = available('idents')
     // A write could then replace the better value in their memory.
     const areNodesAhead = idents.values().some((ident) => cachedVersion(ident, 'nodes_config') > version)
-    const patch = areNodesAhead ? [] : runningGenerations(facts.register, stored.order ?? [], idents)
+    const patch = areNodesAhead ? [] : runningGenerations(facts.configuration, stored.order ?? [], idents)
     const repair = patchStep('Register the generations that run.', 'nodes_config', version, patch)
     report('register-behind', data, {
       severity: 'critical',

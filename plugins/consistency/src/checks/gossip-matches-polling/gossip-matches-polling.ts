@@ -12,7 +12,7 @@ export const gossipMatchesPolling = defineCheck({
   facts: {
     gossip: facts.gossip,
     view: facts.clusterState,
-    register: facts.nodesConfiguration,
+    configuration: facts.nodesConfiguration,
     clocks: facts.clock,
   },
   absence: { spared: ['clocks'] },
@@ -47,7 +47,7 @@ export const gossipMatchesPolling = defineCheck({
   },
   unchanged: ['nodes'],
   run({ target, options, lifecycle, facts, available, report, unknown, notApplicable }) {
-    const { nodes: registered } = facts.register
+    const { nodes: registered } = facts.configuration
     const own = registered.find(({ id }) => nodeKey(id) === target.id)
     if (own === undefined) return notApplicable('the node is not in nodes_config')
     if (registered.length < 2) return notApplicable('there is no other node')

@@ -1,7 +1,7 @@
 import { defineCheck, clusterSubject, facts, preflight, restatectl } from '@restate-preflight/core'
 import { clusterCanBecome, nodeCanBecome } from '@restate-preflight/core/helpers'
 import { metadataKeys } from '@restate-preflight/core/model'
-import { registerIsBehind, storeIsBehind } from '../../causes.ts'
+import { nodesConfigIsBehind, storeIsBehind } from '../../causes.ts'
 import { isOtherCluster } from '../../other-cluster.ts'
 
 /** The fingerprint of that finding. */
@@ -13,8 +13,8 @@ export const lifecycleGoesForward = defineCheck({
   tags: ['lifecycle'],
   severity: 'critical',
   phase: 'compared',
-  facts: { earlier: facts.earlierSnapshot, register: facts.nodesConfiguration, stored: facts.stored },
-  absence: { spared: ['register', 'stored'], handled: ['earlier'] },
+  facts: { earlier: facts.earlierSnapshot, configuration: facts.nodesConfiguration, stored: facts.stored },
+  absence: { spared: ['configuration', 'stored'], handled: ['earlier'] },
   reportsLosses: { 'other-cluster': 'cluster' },
   messages: {
     'cluster-went-back': {
@@ -93,8 +93,8 @@ export const lifecycleGoesForward = defineCheck({
         { follows: lost.map(storeIsBehind) },
       )
     }
-    const register = look('register')
-    const configuration = register.status === 'collected' ? register.value : undefined
+    const nodesFact = look('configuration')
+    const configuration = nodesFact.status === 'collected' ? nodesFact.value : undefined
     const fingerprint = configuration?.clusterFingerprint ?? null
     // The cluster that was there first, which may be back.
     const former =
@@ -124,7 +124,7 @@ export const lifecycleGoesForward = defineCheck({
       const wasSame = before.key === key && before.generation !== null && generation !== undefined
       if (wasSame && generation < before.generation) {
         const data = { node: key, before: before.generation, after: generation, earlierAt }
-        report('generation-fell', data, { ...details, follows: [registerIsBehind(key)] })
+        report('generation-fell', data, { ...details, follows: [nodesConfigIsBehind(key)] })
       }
     }
   },

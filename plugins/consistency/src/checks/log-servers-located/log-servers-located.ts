@@ -17,7 +17,7 @@ export const logServersLocated = defineCheck({
   tags: ['logs', 'nodes'],
   severity: 'critical',
   per: 'node',
-  facts: { logs: facts.logs, register: facts.nodesConfiguration },
+  facts: { logs: facts.logs, configuration: facts.nodesConfiguration },
   settleMs: 0,
   messages: {
     'not-located': {
@@ -43,16 +43,16 @@ export const logServersLocated = defineCheck({
     },
   },
   run({ target, facts, report, notApplicable }) {
-    const node = facts.register.nodes.find(({ id }) => nodeKey(id) === target.id)
+    const node = facts.configuration.nodes.find(({ id }) => nodeKey(id) === target.id)
     if (node === undefined) return notApplicable('the node is not in nodes_config')
     const { defaultProvider } = facts.logs
     if (defaultProvider.kind !== 'replicated') return
     const scope = widestScope(defaultProvider.replication)
-    const unlocated = unlocatedServers(facts.logs, facts.register)
+    const unlocated = unlocatedServers(facts.logs, facts.configuration)
     if (scope === undefined || !unlocated.includes(node)) return
     const { replication } = defaultProvider
-    const others = facts.register.nodes.filter((one) => !unlocated.includes(one))
-    const canExclude = canStoreLogs({ ...facts.register, nodes: others }, replication)
+    const others = facts.configuration.nodes.filter((one) => !unlocated.includes(one))
+    const canExclude = canStoreLogs({ ...facts.configuration, nodes: others }, replication)
     const ignoreLocations = {
       text: 'Or set the log replication back to copies on any nodes:',
       command: restatectl(

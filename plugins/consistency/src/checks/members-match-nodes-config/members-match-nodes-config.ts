@@ -20,7 +20,7 @@ export const membersMatchNodesConfig = defineCheck({
   id: 'consistency/members-match-nodes-config',
   should: 'the members of the metadata store are the ones in nodes_config',
   tags: ['metadata'],
-  facts: { servers: facts.metadataServer, register: facts.nodesConfiguration },
+  facts: { servers: facts.metadataServer, configuration: facts.nodesConfiguration },
   absence: { handled: ['servers'] },
   settleMs: 6_000,
   transitional: true,
@@ -56,16 +56,16 @@ export const membersMatchNodesConfig = defineCheck({
     },
   },
   run({ available, missing, facts, report, unknown, notApplicable }) {
-    const { register } = facts
-    if (hasExternalMetadataStore(register)) return notApplicable(externalMetadataStore)
+    const { configuration } = facts
+    if (hasExternalMetadataStore(configuration)) return notApplicable(externalMetadataStore)
     const newest = newestRaftConfiguration(available('servers'))
     if (newest === undefined)
       return unknown(whyNotAsked(missing('servers'), 'no member of the metadata store could be read'))
-    if (register.nodes.some(({ metadataServerState }) => metadataServerState === 'unknown'))
+    if (configuration.nodes.some(({ metadataServerState }) => metadataServerState === 'unknown'))
       return unknown('a metadata server has a state that this restate-preflight does not know')
     const inRaft = Object.keys(newest.members).map(Number)
-    const registered = register.nodes.filter(isMetadataMember).map(({ id }) => id)
-    const withoutRole = register.nodes
+    const registered = configuration.nodes.filter(isMetadataMember).map(({ id }) => id)
+    const withoutRole = configuration.nodes
       .filter(({ roles }) => !roles.includes('metadata-server'))
       .map(({ id }) => id)
     const reports = [

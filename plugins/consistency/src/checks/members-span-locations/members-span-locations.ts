@@ -24,7 +24,7 @@ export const membersSpanLocations = defineCheck({
   tags: ['metadata'],
   facts: {
     servers: facts.metadataServer,
-    register: facts.nodesConfiguration,
+    configuration: facts.nodesConfiguration,
     logs: facts.logs,
     table: facts.partitionTable,
   },
@@ -46,16 +46,16 @@ export const membersSpanLocations = defineCheck({
     },
   },
   run({ target, lifecycle, facts, available, missing, nameOf, report, unknown, notApplicable }) {
-    const { register } = facts
-    if (hasExternalMetadataStore(register)) return notApplicable(externalMetadataStore)
+    const { configuration } = facts
+    if (hasExternalMetadataStore(configuration)) return notApplicable(externalMetadataStore)
     const { logs, table } = facts
     const { defaultProvider } = logs
     // A replication that the cluster cannot provide spreads no data. consistency/replication-possible reports it.
     const demands = [
-      ...(defaultProvider.kind === 'replicated' && logShortfall(logs, register) === null
+      ...(defaultProvider.kind === 'replicated' && logShortfall(logs, configuration) === null
         ? [defaultProvider.replication]
         : []),
-      ...(table.replication === null || partitionShortfall(table, register) !== null
+      ...(table.replication === null || partitionShortfall(table, configuration) !== null
         ? []
         : [table.replication]),
     ].flatMap((replication) =>
@@ -67,7 +67,7 @@ export const membersSpanLocations = defineCheck({
     if (newest === undefined)
       return unknown(whyNotAsked(missing('servers'), 'no member of the metadata store could be read'))
     const ids = Object.keys(newest.members).map(Number)
-    const members = register.nodes.filter(({ id }) => ids.includes(id))
+    const members = configuration.nodes.filter(({ id }) => ids.includes(id))
     const isUp = (id: number) => lifecycle.nodes.get(nodeKey(id))?.state === 'serving'
     const reported = new Set<string>()
     for (const { scope, needs, replication } of spread) {
@@ -87,7 +87,7 @@ export const membersSpanLocations = defineCheck({
           replication: formatReplication(replication),
         }
         const targets = nodes.map((id): Target => ({ kind: 'node', id }))
-        const spares = register.nodes.filter(
+        const spares = configuration.nodes.filter(
           (node) =>
             node.roles.includes('metadata-server') &&
             !ids.includes(node.id) &&

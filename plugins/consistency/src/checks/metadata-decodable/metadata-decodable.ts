@@ -10,7 +10,7 @@ export const metadataDecodable = defineCheck({
   tags: ['metadata', 'gate'],
   severity: 'critical',
   per: 'metadata-key',
-  facts: { stored: facts.stored, register: facts.nodesConfiguration },
+  facts: { stored: facts.stored, configuration: facts.nodesConfiguration },
   settleMs: 0,
   explains: [errorCodes.metadataUndecodable],
   messages: {
@@ -47,7 +47,8 @@ export const metadataDecodable = defineCheck({
     if (target.id === 'schema_registry' && stored.codec === codecs.zstdBilrost)
       report('undecodable', data, { fix: restoreRegistry })
     else if (stored.failure !== null) report('undecodable', data)
-    else if (newerVersionIn(facts.register) === undefined) report('undecodable', data, { fix: correctField })
+    else if (newerVersionIn(facts.configuration) === undefined)
+      report('undecodable', data, { fix: correctField })
   },
 })
 

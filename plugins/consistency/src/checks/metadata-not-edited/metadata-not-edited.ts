@@ -7,7 +7,7 @@ import {
   type TypedMetadata,
 } from '@restate-preflight/core/helpers'
 import { parseEpochKey } from '@restate-preflight/core/model'
-import { epochIsLost, registerIsBehind, versionFell } from '../../causes.ts'
+import { epochIsLost, nodesConfigIsBehind, versionFell } from '../../causes.ts'
 import { newerVersionIn } from '../../newer-servers.ts'
 import { checkAgain, correctByHand, keepRunning, patchStep } from '../../repairs.ts'
 import { undoPatch } from './undo.ts'
@@ -30,7 +30,7 @@ export const metadataNotEdited = defineCheck({
   facts: {
     earlier: facts.earlierSnapshot,
     stored: facts.stored,
-    register: facts.nodesConfiguration,
+    configuration: facts.nodesConfiguration,
     table: facts.partitionTable,
     logs: facts.logs,
     epoch: facts.epoch,
@@ -89,7 +89,7 @@ export const metadataNotEdited = defineCheck({
       const first = setback.edited.find((one) => !isAccepted(one.key, one.after))
       if (first?.key !== key) continue
       hasSetback = true
-      const version = newerVersionIn(facts.register)
+      const version = newerVersionIn(facts.configuration)
       const data = describe(first.before, first.after, first.changes)
       const follows = setback.fallen.slice(0, 1).map((one) => versionFell(one.key))
       if (version === undefined) {
@@ -113,7 +113,7 @@ export const metadataNotEdited = defineCheck({
     if (stored.bodyVersion < good.version)
       return notApplicable('its version has fallen: see consistency/versions-never-fall')
     const current = (): TypedMetadata => {
-      if (kind === 'nodes-configuration') return { kind, value: facts.register }
+      if (kind === 'nodes-configuration') return { kind, value: facts.configuration }
       if (kind === 'partition-table') return { kind, value: facts.table }
       if (kind === 'logs') return { kind, value: facts.logs }
       return {
@@ -126,7 +126,7 @@ export const metadataNotEdited = defineCheck({
     if (changes.length === 0) return
     const data = describe(good.version, edit.version, changes)
     const scope = about(data.edit, changes)
-    const version = newerVersionIn(facts.register)
+    const version = newerVersionIn(facts.configuration)
     if (version !== undefined)
       return report('unknown-change', { ...data, version }, { ...scope, severity: 'medium' })
     const tails = available('tails').get(clusterSubject)
@@ -172,5 +172,5 @@ const findLiveCauses = (
     .filter((node) => names.get(node.id) === node.name)
     .map((node) => nodeKey(node.id))
   const changed = changes.map(({ subject }) => subject.id)
-  return changed.every((node) => sameNames.includes(node)) ? changed.map(registerIsBehind) : []
+  return changed.every((node) => sameNames.includes(node)) ? changed.map(nodesConfigIsBehind) : []
 }

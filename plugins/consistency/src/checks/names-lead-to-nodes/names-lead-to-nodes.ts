@@ -6,7 +6,7 @@ export const namesLeadToNodes = defineCheck({
   should: 'every node name in nodes_config belongs to the right node',
   tags: ['nodes'],
   severity: 'critical',
-  facts: { register: facts.nodesConfiguration },
+  facts: { configuration: facts.nodesConfiguration },
   settleMs: 0,
   messages: {
     'lookup-differs': {
@@ -19,7 +19,7 @@ export const namesLeadToNodes = defineCheck({
     },
   },
   run({ target, facts, nameOf, report }) {
-    const { nodes, nameLookup } = facts.register
+    const { nodes, nameLookup } = facts.configuration
     const owners = new Map(nodes.map(({ name, id }) => [name, id]))
     const names = [...new Set([...owners.keys(), ...Object.keys(nameLookup)])].sort(compareText)
     const wrong = names.filter((name) => nameLookup[name] !== owners.get(name))

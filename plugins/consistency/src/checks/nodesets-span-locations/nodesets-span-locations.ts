@@ -9,7 +9,7 @@ export const nodesetsSpanLocations = defineCheck({
   tags: ['logs'],
   severity: 'high',
   per: 'log',
-  facts: { logs: facts.logs, register: facts.nodesConfiguration },
+  facts: { logs: facts.logs, configuration: facts.nodesConfiguration },
   settleMs: 6_000,
   messages: {
     'too-few-places': {
@@ -54,8 +54,8 @@ export const nodesetsSpanLocations = defineCheck({
     if (tail?.kind !== 'replicated') return notApplicable('its last segment has no nodeset')
     const demands = demandedPlaces(tail.replication)
     if (demands.length === 0) return
-    const members = facts.register.nodes.filter(({ id }) => tail.nodeset.includes(id))
-    const follows = logShortfall(facts.logs, facts.register) === null ? [] : [logsCannotBeReplicated]
+    const members = facts.configuration.nodes.filter(({ id }) => tail.nodeset.includes(id))
+    const follows = logShortfall(facts.logs, facts.configuration) === null ? [] : [logsCannotBeReplicated]
     for (const [scope, needs] of demands) {
       const places = placesOf(members, scope)
       const data = {

@@ -41,7 +41,7 @@ export const partitionHasLog = defineCheck({
   facts: {
     table: facts.partitionTable,
     logs: facts.logs,
-    register: facts.nodesConfiguration,
+    configuration: facts.nodesConfiguration,
     views: facts.clusterState,
   },
   absence: { spared: ['views'] },
@@ -89,11 +89,11 @@ export const partitionHasLog = defineCheck({
   },
   run({ target, nodes, facts, available, lifecycle, report }) {
     const { byId, byLog } = assignments(facts.table)
-    const { logs, register } = facts
+    const { logs, configuration } = facts
     const causes = (): readonly Cause[] => {
-      if (logShortfall(logs, register) !== null) return [logsCannotBeReplicated]
-      const unlocated = unlocatedServers(logs, register)
-      const cause = canCreateLogs(logs, register, lifecycle)
+      if (logShortfall(logs, configuration) !== null) return [logsCannotBeReplicated]
+      const unlocated = unlocatedServers(logs, configuration)
+      const cause = canCreateLogs(logs, configuration, lifecycle)
         ? 'health/partition-led'
         : 'consistency/partition-has-epoch'
       return unlocated.length === 0 ? [{ check: cause, target }] : unlocated.map(isNotLocated)

@@ -8,7 +8,7 @@ export const pinsCanHold = defineCheck({
   should: 'every partition whose leader is pinned has a live replica on that node',
   tags: ['partitions'],
   per: 'partition',
-  facts: { epoch: facts.epoch, register: facts.nodesConfiguration, idents: facts.ident },
+  facts: { epoch: facts.epoch, configuration: facts.nodesConfiguration, idents: facts.ident },
   absence: { judged: ['idents'] },
   settleMs: 6_000,
   transitional: true,
@@ -36,7 +36,7 @@ export const pinsCanHold = defineCheck({
     const node = nodeKey(id)
     const replicas = [...epoch.current.replicaSet, ...(epoch.next?.replicaSet ?? [])]
     const isDown = isSilentNode(lifecycle, node)
-    const reason = !facts.register.nodes.some((registered) => registered.id === id)
+    const reason = !facts.configuration.nodes.some((registered) => registered.id === id)
       ? 'not registered'
       : !replicas.includes(id)
         ? 'no replica of the partition'

@@ -11,7 +11,7 @@ export const policiesKept = defineCheck({
   tags: ['partitions', 'versions'],
   per: 'partition',
   phase: 'compared',
-  facts: { earlier: facts.earlierSnapshot, epoch: facts.epoch, register: facts.nodesConfiguration },
+  facts: { earlier: facts.earlierSnapshot, epoch: facts.epoch, configuration: facts.nodesConfiguration },
   absence: { handled: ['earlier'] },
   messages: {
     'freeze-lost': {
@@ -57,8 +57,8 @@ export const policiesKept = defineCheck({
     const { metadata, takenAt: earlierAt } = given.value
     const before = metadata?.policies[target.id]
     if (before === undefined) return notApplicable('the earlier snapshot does not have its policies')
-    const { register } = facts
-    if (isOtherCluster(given.value, register.clusterFingerprint))
+    const { configuration } = facts
+    if (isOtherCluster(given.value, configuration.clusterFingerprint))
       return notApplicable('the earlier snapshot is of another cluster')
     const { epoch } = facts
     if (epoch === null) return notApplicable('its epoch metadata does not exist')
@@ -68,7 +68,7 @@ export const policiesKept = defineCheck({
       ['placement', before.placement, epoch.placementPolicy, 'placement-policy'],
     ] as const
     for (const [kind, earlier, current, ability] of policies) {
-      const older = nodesWithout(register, ability)
+      const older = nodesWithout(configuration, ability)
       // If every server knows the policy, an operator has removed it.
       if (older.length === 0) continue
       const data = {

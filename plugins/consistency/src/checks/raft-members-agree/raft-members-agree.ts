@@ -21,10 +21,10 @@ export const raftMembersAgree = defineCheck({
   severity: 'critical',
   facts: {
     servers: facts.metadataServer,
-    register: facts.nodesConfiguration,
+    configuration: facts.nodesConfiguration,
     fingerprints: facts.fingerprint,
   },
-  absence: { spared: ['register'], handled: ['fingerprints', 'servers'] },
+  absence: { spared: ['configuration'], handled: ['fingerprints', 'servers'] },
   settleMs: 6_000,
   transitional: true,
   messages: {
@@ -60,8 +60,8 @@ export const raftMembersAgree = defineCheck({
     },
   },
   run({ available, missing, look, nameOf, report, unknown, notApplicable }) {
-    const register = look('register')
-    if (register.status === 'collected' && hasExternalMetadataStore(register.value)) {
+    const configuration = look('configuration')
+    if (configuration.status === 'collected' && hasExternalMetadataStore(configuration.value)) {
       return notApplicable(externalMetadataStore)
     }
     const configurations = raftConfigurations(available('servers'))

@@ -9,7 +9,7 @@ export const raftMembersKeepUp = defineCheck({
   should: 'every member of the metadata store applies the Raft log in order and keeps up with the leader',
   tags: ['metadata'],
   per: 'node',
-  facts: { server: facts.metadataServer, register: facts.nodesConfiguration },
+  facts: { server: facts.metadataServer, configuration: facts.nodesConfiguration },
   absence: { handled: ['server'] },
   settleMs: 6_000,
   transitional: true,
@@ -85,7 +85,7 @@ export const raftMembersKeepUp = defineCheck({
   run({ target, nodes, options, lifecycle, facts, available, report, notApplicable }) {
     if (!isRegistered(nodes, target)) return notApplicable(notRegistered)
     const node = target.id
-    const registered = facts.register.nodes.find(({ id }) => nodeKey(id) === node)
+    const registered = facts.configuration.nodes.find(({ id }) => nodeKey(id) === node)
     if (registered?.metadataServerState !== 'member' || !registered.roles.includes('metadata-server'))
       return notApplicable('it is not a member of the metadata store in nodes_config')
     const { raft, status } = facts.server

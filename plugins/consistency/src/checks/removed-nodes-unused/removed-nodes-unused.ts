@@ -17,7 +17,7 @@ export const removedNodesUnused = defineCheck({
   tags: ['nodes', 'partitions', 'logs'],
   severity: 'critical',
   facts: {
-    register: facts.nodesConfiguration,
+    configuration: facts.nodesConfiguration,
     logs: facts.logs,
     epochs: facts.epoch,
     servers: facts.metadataServer,
@@ -94,13 +94,13 @@ export const removedNodesUnused = defineCheck({
   },
   unchanged: ['node'],
   run({ target, facts, available, missing, report, unknown }) {
-    const { register, logs } = facts
+    const { configuration, logs } = facts
     const epochs = available('epochs')
     const servers = available('servers')
     const leaders = leadersOf(available('views'), epochs)
     const members = newestRaftConfiguration(servers)
     const found = usesOfNodes(epochs, logs, members, leaders).flatMap(({ places, ...use }) =>
-      strangersIn(places, register).map((stranger) => ({ ...use, stranger })),
+      strangersIn(places, configuration).map((stranger) => ({ ...use, stranger })),
     )
     for (const { message, severity, kind, stranger } of found) {
       const { node, places } = stranger
@@ -109,9 +109,9 @@ export const removedNodesUnused = defineCheck({
         { kind: 'node', id: node },
         ...(kind === null ? [] : places.map((id) => ({ kind, id }))),
       ]
-      const data = { ...stranger, version: register.version }
+      const data = { ...stranger, version: configuration.version }
       // A removed node leaves a tombstone. Without one, the nodeset was edited, and new segments or trimming would prevent its repair.
-      const isEdited = message === 'in-nodeset' && !register.tombstones.map(nodeKey).includes(node)
+      const isEdited = message === 'in-nodeset' && !configuration.tombstones.map(nodeKey).includes(node)
       const advice = isEdited ? { fix: [correctByHand('consistency/removed-nodes-unused')] } : {}
       report(message, data, { severity, targets, magnitude: places.length, ...advice })
     }
@@ -121,6 +121,6 @@ export const removedNodesUnused = defineCheck({
       missing('epochs').values()
     if (unread !== undefined) return unknown(unread)
     const [notAsked = 'no metadata server was asked'] = missing('servers').values()
-    if (servers.size === 0 && !hasExternalMetadataStore(register)) return unknown(notAsked)
+    if (servers.size === 0 && !hasExternalMetadataStore(configuration)) return unknown(notAsked)
   },
 })

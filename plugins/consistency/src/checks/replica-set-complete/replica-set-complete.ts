@@ -10,7 +10,7 @@ export const replicaSetComplete = defineCheck({
   should: 'every replica set covers as many nodes, zones and regions as its replication needs',
   tags: ['partitions'],
   per: 'partition',
-  facts: { epoch: facts.epoch, register: facts.nodesConfiguration },
+  facts: { epoch: facts.epoch, configuration: facts.nodesConfiguration },
   settleMs: 30_000,
   transitional: true,
   unchanged: ['placement'],
@@ -50,7 +50,7 @@ export const replicaSetComplete = defineCheck({
     if (epoch === null || epoch.current.version === 0) return notApplicable('it has no stored replica set')
     const { replication, replicaSet } = epoch.current
     if (replication === null) return notApplicable('it has a replica on every node')
-    const { nodes } = facts.register
+    const { nodes } = facts.configuration
     const copies = copiesOf(replication)
     const replicas = [...new Set(replicaSet)]
     const data = {
@@ -88,7 +88,9 @@ export const replicaSetComplete = defineCheck({
     // Whether a silent node would add a zone is not known, because Restate chooses the replicas.
     const down = scope === 'node' && has + silent.length >= needs ? silent.map(nodeIsDown) : []
     const follows =
-      partitionShortfall({ replication }, facts.register) === null ? down : [partitionsCannotBeReplicated]
+      partitionShortfall({ replication }, facts.configuration) === null
+        ? down
+        : [partitionsCannotBeReplicated]
     report(
       'too-few-replicas',
       {

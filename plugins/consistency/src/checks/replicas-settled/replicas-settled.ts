@@ -28,7 +28,7 @@ export const replicasSettled = defineCheck({
   per: 'partition',
   facts: {
     epoch: facts.epoch,
-    register: facts.nodesConfiguration,
+    configuration: facts.nodesConfiguration,
     views: facts.clusterState,
     settings: facts.settings,
   },
@@ -87,12 +87,15 @@ export const replicasSettled = defineCheck({
     const data = { partition: target.id, current: replicas }
     const views = freshViews(available('views'), options.maxAgeMs)
     const active = activeReplicas(views.values(), Number(target.id))
-    const { gracePeriodMs, defersHandover } = findControllerPatience(facts.register, available('settings'))
+    const { gracePeriodMs, defersHandover } = findControllerPatience(
+      facts.configuration,
+      available('settings'),
+    )
     const next = epoch.next?.replicaSet.map(nodeKey)
     // The move then only waits for the change of the leader, and the old replicas are no longer needed.
     const hasArrived = defersHandover && next?.every((node) => active.has(node)) === true && next.length > 0
     if (next !== undefined && !hasArrived) return report('moving', { ...data, next })
-    const draining = facts.register.nodes
+    const draining = facts.configuration.nodes
       .filter(isLeaving)
       .map(({ id }) => nodeKey(id))
       .filter((node) => replicas.includes(node))

@@ -30,7 +30,7 @@ export const replicationPossible = defineCheck({
   facts: {
     logs: facts.logs,
     table: facts.partitionTable,
-    register: facts.nodesConfiguration,
+    configuration: facts.nodesConfiguration,
     epochs: facts.epoch,
   },
   absence: { spared: ['epochs'] },
@@ -72,10 +72,10 @@ export const replicationPossible = defineCheck({
     const orphans = [...lifecycle.nodes].flatMap(([node, { state }]) => (state === 'orphan' ? [node] : []))
     const causesOf = ({ needs, has }: Shortfall) =>
       has + orphans.length >= needs ? [...split, ...orphans.map(hasNotJoined)] : split
-    const { logs, table, register } = facts
-    const ofLogs = logShortfall(logs, register)
+    const { logs, table, configuration } = facts
+    const ofLogs = logShortfall(logs, configuration)
     if (ofLogs !== null) {
-      const unlocated = unlocatedServers(logs, register)
+      const unlocated = unlocatedServers(logs, configuration)
       report('logs-lack-nodes', dataOf(ofLogs, nameOf), {
         ...sizeOf(ofLogs),
         targets: [target, logsCannotBeReplicated.target],
@@ -85,7 +85,7 @@ export const replicationPossible = defineCheck({
             : causesOf(ofLogs),
       })
     }
-    const ofPartitions = partitionShortfall(table, register)
+    const ofPartitions = partitionShortfall(table, configuration)
     if (ofPartitions === null) return
     const isUnplaced = [...available('epochs').values()].some((epoch) => epoch === null)
     report('partitions-lack-nodes', dataOf(ofPartitions, nameOf), {

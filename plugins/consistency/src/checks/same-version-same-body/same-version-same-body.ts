@@ -41,11 +41,11 @@ export const sameVersionSameBody = defineCheck({
     idents: facts.ident,
     stored: facts.stored,
     fingerprints: facts.fingerprint,
-    register: facts.nodesConfiguration,
+    configuration: facts.nodesConfiguration,
   },
   absence: {
     // Snapshots of earlier releases have no registries of nodes.
-    spared: ['stored', 'register', 'registry'],
+    spared: ['stored', 'configuration', 'registry'],
     handled: ['nodesConfiguration', 'partitionTable', 'logs', 'idents', 'fingerprints'],
   },
   messages: {
@@ -77,8 +77,8 @@ export const sameVersionSameBody = defineCheck({
     const copies = holding.map(([node]) => look('registry', node))
     const reason = answering.length > 0 ? whyNotComparable(copies, stored) : null
     if (reason !== null) return notApplicable(reason)
-    const register = available('register').get(clusterSubject)
-    const incomplete = new Set(kind.key === 'nodes_config' ? listNodesThatDropFeatures(register) : [])
+    const configuration = available('configuration').get(clusterSubject)
+    const incomplete = new Set(kind.key === 'nodes_config' ? listNodesThatDropFeatures(configuration) : [])
     const places = comparable([
       ...[...available(kind.cache)].filter(([node]) => !incomplete.has(node)),
       ...(stored.status === 'collected' && stored.value !== null ? [[theStore, stored.value] as const] : []),
@@ -115,9 +115,9 @@ export const sameVersionSameBody = defineCheck({
 })
 
 /** Their copy of nodes_config lacks the features, which `consistency/features-kept` reports. The repair is to stop them. */
-const listNodesThatDropFeatures = (register: NodesConfiguration | undefined): readonly string[] => {
-  if (!register?.features?.length) return []
-  return nodesWithout(register, 'cluster-features').map(({ id }) => nodeKey(id))
+const listNodesThatDropFeatures = (configuration: NodesConfiguration | undefined): readonly string[] => {
+  if (!configuration?.features?.length) return []
+  return nodesWithout(configuration, 'cluster-features').map(({ id }) => nodeKey(id))
 }
 
 /** Contents that can be compared. Version 0 is a placeholder that each node creates itself. */

@@ -7,7 +7,7 @@ export const sequencersRun = defineCheck({
   should: 'the sequencer of every log is running',
   tags: ['logs'],
   per: 'log',
-  facts: { logs: facts.logs, register: facts.nodesConfiguration, idents: facts.ident },
+  facts: { logs: facts.logs, configuration: facts.nodesConfiguration, idents: facts.ident },
   absence: { judged: ['idents'] },
   settleMs: 30_000,
   transitional: true,
@@ -34,7 +34,7 @@ export const sequencersRun = defineCheck({
     if (tail?.kind !== 'replicated') return notApplicable('its last segment has no sequencer')
     const { sequencer } = tail
     const node = nodeKey(sequencer.id)
-    const registered = facts.register.nodes.find(({ id }) => id === sequencer.id)
+    const registered = facts.configuration.nodes.find(({ id }) => id === sequencer.id)
     // consistency/removed-nodes-unused reports it.
     if (registered === undefined) return notApplicable('its sequencer is not registered')
     const current = formatNodeId(registered.currentGeneration)

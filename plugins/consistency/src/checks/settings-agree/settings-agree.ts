@@ -21,7 +21,7 @@ export const settingsAgree = defineCheck({
   should: 'settings that must be the same on all nodes are the same',
   tags: ['nodes', 'settings'],
   per: 'node',
-  facts: { settings: facts.settings, register: facts.nodesConfiguration, idents: facts.ident },
+  facts: { settings: facts.settings, configuration: facts.nodesConfiguration, idents: facts.ident },
   absence: { spared: ['idents'], handled: ['settings'] },
   // Older versions do not report their settings.
   applies: { restate: versionsWith('settings-table') },
@@ -56,7 +56,7 @@ export const settingsAgree = defineCheck({
     },
   },
   run({ target, lifecycle, facts, available, nameOf, report, unknown, notApplicable }) {
-    const { nodes } = facts.register
+    const { nodes } = facts.configuration
     const own = nodes.find(({ id }) => nodeKey(id) === target.id)
     if (own === undefined) return notApplicable('the node is not in nodes_config')
     if (isSilentNode(lifecycle, target.id))

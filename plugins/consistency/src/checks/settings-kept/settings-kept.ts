@@ -15,7 +15,7 @@ export const settingsKept = defineCheck({
   severity: 'low',
   per: 'node',
   phase: 'compared',
-  facts: { settings: facts.settings, register: facts.nodesConfiguration },
+  facts: { settings: facts.settings, configuration: facts.nodesConfiguration },
   // Older versions do not report their settings.
   applies: { restate: versionsWith('settings-table') },
   settleMs: 0,
@@ -36,16 +36,16 @@ export const settingsKept = defineCheck({
     },
   },
   run({ target, lifecycle, facts, previous, report, notApplicable }) {
-    const nodes = previous('register')
+    const nodes = previous('configuration')
     const settings = previous('settings')
     if (nodes === undefined || settings === undefined)
       return notApplicable('the earlier snapshot does not have its settings')
-    if (nodes.clusterFingerprint !== facts.register.clusterFingerprint)
+    if (nodes.clusterFingerprint !== facts.configuration.clusterFingerprint)
       return notApplicable('the earlier snapshot is of another cluster')
     if (isSilentNode(lifecycle, target.id))
       return notApplicable('the node does not answer: see health/node-alive')
-    const [from, to] = [nodes, facts.register].map(
-      (register) => register.nodes.find(({ id }) => nodeKey(id) === target.id)?.binaryVersion,
+    const [from, to] = [nodes, facts.configuration].map(
+      (configuration) => configuration.nodes.find(({ id }) => nodeKey(id) === target.id)?.binaryVersion,
     )
     if (from == null || to == null || from === to) return notApplicable('it was not upgraded')
     for (const setting of settingNames) {

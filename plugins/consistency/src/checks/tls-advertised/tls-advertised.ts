@@ -7,7 +7,7 @@ export const tlsAdvertised = defineCheck({
   should: 'nodes with TLS advertise an https:// address',
   tags: ['network', 'nodes', 'settings'],
   per: 'node',
-  facts: { settings: facts.settings, register: facts.nodesConfiguration },
+  facts: { settings: facts.settings, configuration: facts.nodesConfiguration },
   // Older versions do not report their settings.
   applies: { restate: versionsWith('settings-table') },
   settleMs: 0,
@@ -32,7 +32,7 @@ export const tlsAdvertised = defineCheck({
   },
   run({ target, lifecycle, facts, nameOf, report, notApplicable }) {
     const node = target.id
-    const own = facts.register.nodes.find(({ id }) => nodeKey(id) === node)
+    const own = facts.configuration.nodes.find(({ id }) => nodeKey(id) === node)
     if (own === undefined) return notApplicable('the node is not in nodes_config')
     if (isSilentNode(lifecycle, node)) return notApplicable('the node does not answer: see health/node-alive')
     const mode = facts.settings['tls.mode'] ?? 'off'

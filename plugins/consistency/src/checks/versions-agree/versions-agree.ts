@@ -14,7 +14,7 @@ export const versionsAgree = defineCheck({
   should: 'all nodes run the same version of Restate',
   tags: ['nodes', 'versions'],
   severity: 'info',
-  facts: { register: facts.nodesConfiguration, idents: facts.ident },
+  facts: { configuration: facts.nodesConfiguration, idents: facts.ident },
   absence: { spared: ['idents'] },
   settleMs: 0,
   required: false,
@@ -56,9 +56,9 @@ export const versionsAgree = defineCheck({
     },
   },
   run({ target, facts, available, nameOf, report }) {
-    const [newest, ...older] = versionsInUse(facts.register)
+    const [newest, ...older] = versionsInUse(facts.configuration)
     const oldest = older.at(-1)
-    const unsupported = facts.register.nodes.filter(({ binaryVersion }) => binaryVersion === null)
+    const unsupported = facts.configuration.nodes.filter(({ binaryVersion }) => binaryVersion === null)
     if (newest !== undefined && unsupported.length > 0)
       report(
         'too-old',
@@ -77,7 +77,7 @@ export const versionsAgree = defineCheck({
       return report('minor-skipped', data, { ...details, severity: 'medium' })
     }
     const idents = available('idents')
-    const ages = facts.register.nodes.map(({ id }) => idents.get(nodeKey(id))?.ageSeconds ?? 0)
+    const ages = facts.configuration.nodes.map(({ id }) => idents.get(nodeKey(id))?.ageSeconds ?? 0)
     const severity = Math.min(...ages) > daySeconds ? 'low' : 'info'
     report('mixed', { newest: newest.version, versions }, { ...details, severity })
   },

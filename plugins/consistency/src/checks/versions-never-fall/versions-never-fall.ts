@@ -15,7 +15,7 @@ export const versionsNeverFall = defineCheck({
   severity: 'critical',
   per: 'metadata-key',
   phase: 'compared',
-  facts: { earlier: facts.earlierSnapshot, stored: facts.stored, register: facts.nodesConfiguration },
+  facts: { earlier: facts.earlierSnapshot, stored: facts.stored, configuration: facts.nodesConfiguration },
   absence: { handled: ['earlier', 'stored'] },
   reportsLosses: { 'went-back': 'versions' },
   messages: {
@@ -70,7 +70,7 @@ export const versionsNeverFall = defineCheck({
     const before = metadata?.versions[key]
     if (own.length > 0 && (before === undefined || look('stored').status === 'unavailable')) return
     if (before === undefined) return notApplicable('the earlier snapshot does not have the key')
-    if (isOtherCluster(given.value, facts.register.clusterFingerprint))
+    if (isOtherCluster(given.value, facts.configuration.clusterFingerprint))
       return notApplicable('the earlier snapshot is of another cluster')
     const { stored } = facts
     const fact = look('stored')

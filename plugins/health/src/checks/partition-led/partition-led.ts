@@ -30,11 +30,11 @@ export const partitionLed = defineCheck({
     idents: facts.ident,
     settings: facts.settings,
     logs: facts.logs,
-    register: facts.nodesConfiguration,
+    configuration: facts.nodesConfiguration,
   },
   absence: {
     judged: ['idents'],
-    spared: ['epoch', 'idents', 'settings', 'logs', 'register'],
+    spared: ['epoch', 'idents', 'settings', 'logs', 'configuration'],
     handled: ['reads', 'views'],
   },
   settleMs: 6_000,
@@ -135,11 +135,11 @@ export const partitionLed = defineCheck({
     const starting = views.map((view) => replicasIn(view, partition)).find(noneHasStarted)
     if (allServe && starting !== undefined) {
       const replicas = starting.map(({ node }) => nodeKey(node.id))
-      const [logs, register, settings] = [look('logs'), look('register'), available('settings')]
+      const [logs, configuration, settings] = [look('logs'), look('configuration'), available('settings')]
       const lacksLogServers =
         logs.status === 'collected' &&
-        register.status === 'collected' &&
-        !canCreateLogs(logs.value, register.value, lifecycle)
+        configuration.status === 'collected' &&
+        !canCreateLogs(logs.value, configuration.value, lifecycle)
       return report(
         'no-replica-starts',
         { partition, replicas },

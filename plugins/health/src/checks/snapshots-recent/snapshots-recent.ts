@@ -13,7 +13,7 @@ export const snapshotsRecent = defineCheck({
   per: 'node',
   facts: {
     ident: facts.ident,
-    register: facts.nodesConfiguration,
+    configuration: facts.nodesConfiguration,
     reads: facts.memberReads,
     settings: facts.settings,
     views: facts.clusterState,
@@ -58,11 +58,11 @@ export const snapshotsRecent = defineCheck({
     const unlessCounted = (reason: string): void => {
       if (reads.length < 2 || facts.metrics.uploads === undefined) notApplicable(reason)
     }
-    const version = facts.register.nodes.find(({ id }) => id === nodeId?.id)?.binaryVersion ?? null
+    const version = facts.configuration.nodes.find(({ id }) => id === nodeId?.id)?.binaryVersion ?? null
     if (!hasAbility(version, 'snapshot-age')) return unlessCounted('the node has uploaded no snapshot')
     const { settings } = facts
     if ((settings['worker.snapshots.destination'] ?? null) === null) return
-    const schedule = findPartitionSnapshotSchedule(node, settings, facts.register)
+    const schedule = findPartitionSnapshotSchedule(node, settings, facts.configuration)
     if (schedule === null)
       return notApplicable('it takes no snapshots on its own: see health/snapshots-taken')
     if (schedule === undefined) return unknown(`the snapshot interval of ${nameOf(node)} cannot be read`)

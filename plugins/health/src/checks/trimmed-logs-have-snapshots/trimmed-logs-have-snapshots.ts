@@ -21,7 +21,7 @@ export const trimmedLogsHaveSnapshots = defineCheck({
   per: 'partition',
   facts: {
     trimPoint: facts.trimPoint,
-    register: facts.nodesConfiguration,
+    configuration: facts.nodesConfiguration,
     views: facts.clusterState,
     settings: facts.settings,
   },
@@ -61,7 +61,7 @@ export const trimmedLogsHaveSnapshots = defineCheck({
   },
   run({ target, now, options, facts, available, nameOf, report, unknown, notApplicable }) {
     const trimPoint = BigInt(facts.trimPoint)
-    const workers = facts.register.nodes.filter(({ roles }) => roles.includes('worker'))
+    const workers = facts.configuration.nodes.filter(({ roles }) => roles.includes('worker'))
     // A single worker does not need snapshots, and Restate trims its logs without them.
     if (trimPoint === 0n || workers.length < 2) return
     const partition = Number(target.id)
@@ -82,7 +82,7 @@ export const trimmedLogsHaveSnapshots = defineCheck({
       if (settings.length === 0) return unknown('no worker reports whether it has a snapshot destination')
       if (
         leader !== undefined &&
-        willRead(leader, facts.register, available('settings').get(nodeKey(leader.node.id)))
+        willRead(leader, facts.configuration, available('settings').get(nodeKey(leader.node.id)))
       ) {
         const message = `${nameOf(leader.node.id)} has just started, and has not read the snapshot repository yet`
         return unknown(errorRecord('RP6009', { target: nodeKey(leader.node.id), message }))
@@ -101,7 +101,7 @@ export const trimmedLogsHaveSnapshots = defineCheck({
       archived > 0n &&
       hasDestination &&
       !settings.some((own) => own['worker.durability-mode'] === 'replica-set-only') &&
-      mayHaveForgottenPartitionSnapshots(facts.register, view, now)
+      mayHaveForgottenPartitionSnapshots(facts.configuration, view, now)
     const latest = mayBeOutdated ? 'the latest snapshot that its replicas know' : 'the latest snapshot'
     report(
       mayBeOutdated ? 'snapshot-not-known' : 'no-snapshot',
@@ -121,7 +121,7 @@ const toLearnOfSnapshots =
 /** A worker with a schedule reads its latest snapshots for the first time 30 to 60 s after it has started. */
 const willRead = (
   { node }: ReplicaOnNode,
-  register: NodesConfiguration,
+  configuration: NodesConfiguration,
   settings: NodeSettings = {},
 ): boolean =>
-  node.uptimeSeconds < 75 && findPartitionSnapshotSchedule(nodeKey(node.id), settings, register) !== null
+  node.uptimeSeconds < 75 && findPartitionSnapshotSchedule(nodeKey(node.id), settings, configuration) !== null

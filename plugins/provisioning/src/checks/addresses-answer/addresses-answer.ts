@@ -18,8 +18,8 @@ export const addressesAnswer = defineCheck({
   should: 'every given address answers as a Restate node',
   tags: ['network'],
   per: 'address',
-  facts: { contacts: facts.addressContact, register: facts.nodesConfiguration },
-  absence: { judged: ['contacts'], spared: ['register'] },
+  facts: { contacts: facts.addressContact, configuration: facts.nodesConfiguration },
+  absence: { judged: ['contacts'], spared: ['configuration'] },
   phase: 'always',
   messages: {
     'no-answer': {
@@ -46,8 +46,8 @@ export const addressesAnswer = defineCheck({
       check: 'health/node-alive',
       target: { kind: 'node', id: key },
     }))
-    const register = look('register')
-    const hasRemovedNodes = register.status === 'collected' && register.value.tombstones.length > 0
+    const configuration = look('configuration')
+    const hasRemovedNodes = configuration.status === 'collected' && configuration.value.tombstones.length > 0
     // With a registered node down, the address can be another name of that node.
     const allAnswer = nodes.every(
       ({ key, registered }) => !registered || !isSilent(lifecycle.nodes.get(key)?.state),

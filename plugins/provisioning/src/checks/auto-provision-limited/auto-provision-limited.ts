@@ -6,7 +6,7 @@ export const autoProvisionLimited = defineCheck({
   should: 'at most one metadata server provisions a cluster on its own',
   tags: ['nodes', 'settings'],
   severity: 'low',
-  facts: { register: facts.nodesConfiguration, settings: facts.settings },
+  facts: { configuration: facts.nodesConfiguration, settings: facts.settings },
   // Older versions do not report their settings.
   applies: { restate: versionsWith('settings-table') },
   settleMs: 0,
@@ -27,7 +27,7 @@ export const autoProvisionLimited = defineCheck({
   },
   run({ target, facts, available, read, report, notApplicable }) {
     // Other nodes cannot provision a cluster, whatever their settings.
-    const servers = facts.register.nodes.filter(({ roles }) => roles.includes('metadata-server'))
+    const servers = facts.configuration.nodes.filter(({ roles }) => roles.includes('metadata-server'))
     if (servers.length < 2) return notApplicable('the cluster has only one metadata server')
     const keys = servers.map(({ id }) => nodeKey(id))
     const nodes = keys.filter((node) => available('settings').get(node)?.['auto-provision'] === 'true')

@@ -5,8 +5,8 @@ export const clusterProvisioned = defineCheck({
   should: 'the cluster is provisioned',
   tags: ['lifecycle', 'gate'],
   severity: 'critical',
-  facts: { contacts: facts.addressContact, idents: facts.ident, register: facts.nodesConfiguration },
-  absence: { spared: ['contacts', 'idents', 'register'] },
+  facts: { contacts: facts.addressContact, idents: facts.ident, configuration: facts.nodesConfiguration },
+  absence: { spared: ['contacts', 'idents', 'configuration'] },
   phase: 'always',
   explainsOutages: ['unprovisioned'],
   messages: {
@@ -29,13 +29,14 @@ export const clusterProvisioned = defineCheck({
     },
   },
   run({ lifecycle, look, available, missing, report, unknown }) {
-    const register = look('register')
+    const configuration = look('configuration')
     const idents = available('idents')
-    if (register.status === 'collected' || [...idents.values()].some(({ nodeId }) => nodeId !== null)) return
+    if (configuration.status === 'collected' || [...idents.values()].some(({ nodeId }) => nodeId !== null))
+      return
     const silent = missing('contacts')
     const answering = [...idents.keys()]
     if (lifecycle.state !== 'unprovisioned') {
-      const [error = register.error] = answering.length === 0 ? silent.values() : []
+      const [error = configuration.error] = answering.length === 0 ? silent.values() : []
       return unknown(error)
     }
     const follows = lifecycle.outages

@@ -8,7 +8,7 @@ export const listedNodesJoined = defineCheck({
   tags: ['lifecycle', 'settings', 'gate'],
   severity: 'high',
   per: 'node',
-  facts: { register: facts.nodesConfiguration, settings: facts.settings, ident: facts.ident },
+  facts: { configuration: facts.nodesConfiguration, settings: facts.settings, ident: facts.ident },
   absence: { reported: ['ident'] },
   // Older versions do not report their settings.
   applies: { restate: versionsWith('settings-table') },
@@ -43,13 +43,13 @@ export const listedNodesJoined = defineCheck({
     // Other nodes cannot provision a cluster, whatever their settings.
     if (!ident.value.roles.includes('metadata-server'))
       return notApplicable('the node does not have the metadata-server role')
-    const { settings, register } = facts
+    const { settings, configuration } = facts
     if (settings['auto-provision'] !== 'true') return
     // Only digests of the addresses are kept, so they can be counted, but not contacted.
     const listed = new Set(settings['metadata-client.addresses']?.split(' ')).size
-    const missing = listed - register.nodes.length - register.tombstones.length
+    const missing = listed - configuration.nodes.length - configuration.tombstones.length
     if (missing <= 0) return
-    const registered = counted(register.nodes.length, 'node')
+    const registered = counted(configuration.nodes.length, 'node')
     const follows = [{ check: 'provisioning/one-cluster', target: clusterTarget }]
     report('missing', { node: target.id, listed, registered }, { magnitude: missing, follows })
   },

@@ -16,7 +16,7 @@ export const logProviderReplicated = defineCheck({
   severity: 'critical',
   facts: {
     logs: facts.logs,
-    register: facts.nodesConfiguration,
+    configuration: facts.nodesConfiguration,
     table: facts.partitionTable,
     epochs: facts.epoch,
   },
@@ -82,15 +82,15 @@ export const logProviderReplicated = defineCheck({
     },
   },
   run({ facts, read, report, unknown, notApplicable }) {
-    const nodes = facts.register.nodes.length
+    const nodes = facts.configuration.nodes.length
     const provider = facts.logs.defaultProvider
-    const isPossible = canStoreLogs(facts.register, { node: 2 })
+    const isPossible = canStoreLogs(facts.configuration, { node: 2 })
     if (provider.kind === 'in-memory') return report('in-memory', { copies: isPossible ? 2 : 1 })
     if (nodes < 2) return notApplicable('the cluster has only one node')
     if (facts.logs.logs.some(startsOnOneNode)) {
       const table = read('table', clusterSubject)
       const epochs = new Map(table.partitions.map(({ id }) => [String(id), read('epochs', String(id))]))
-      const split = splitPartitions({ configuration: facts.register, table, logs: facts.logs, epochs })
+      const split = splitPartitions({ configuration: facts.configuration, table, logs: facts.logs, epochs })
       if (split.length > 0) return report('data-split', dataOf(split), { magnitude: split.length })
     }
     if (provider.kind === 'replicated') return

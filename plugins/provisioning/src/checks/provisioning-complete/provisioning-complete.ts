@@ -9,12 +9,12 @@ export const provisioningComplete = defineCheck({
   severity: 'critical',
   facts: {
     stored: facts.stored,
-    register: facts.nodesConfiguration,
+    configuration: facts.nodesConfiguration,
     idents: facts.ident,
     logs: facts.logs,
     table: facts.partitionTable,
   },
-  absence: { spared: ['register', 'idents', 'logs', 'table'] },
+  absence: { spared: ['configuration', 'idents', 'logs', 'table'] },
   settleMs: 30_000,
   transitional: true,
   explainsOutages: ['starting'],
@@ -69,7 +69,7 @@ export const provisioningComplete = defineCheck({
     if (lifecycle.state === 'split')
       return notApplicable('there are two clusters: see provisioning/one-cluster')
     const keys = metadataKeys.filter((key) => read('stored', key) === null)
-    const register = look('register')
+    const configuration = look('configuration')
     const targets = keys.map((id) => ({ kind: 'metadata-key', id }) as const)
     // A new cluster gets nodes_config, bifrost_config and partition_table in this order, and then creates logs. Nodes only cache what has been
     // stored.
@@ -85,7 +85,7 @@ export const provisioningComplete = defineCheck({
       const follows = own.map((target) => ({ check: 'consistency/cache-not-ahead', target }))
       report('keys-lost', { keys: lost }, { targets: own, follows })
     } else if (keys.length > 0) {
-      const first = register.status === 'collected' ? register.value.nodes[0]?.address : undefined
+      const first = configuration.status === 'collected' ? configuration.value.nodes[0]?.address : undefined
       report('keys-missing', { keys, address: first ?? '<ADDRESS>' }, { targets, magnitude: keys.length })
     } else if (available('table').get('cluster')?.partitions.length === 0 && !hasLogs)
       report('no-partitions', {})
