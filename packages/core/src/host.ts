@@ -288,7 +288,16 @@ export { maskFlag, maskServices } from './secrets/mask-services.ts'
 export { isMasked, maskAddress, maskText, maskTexts } from './secrets/mask-text.ts'
 export { isSecretName } from './secrets/names.ts'
 export { mask } from './secrets/span.ts'
-export { instantOf, formatUtcMinute, formatUtcSecond } from './model/instant.ts'
+export {
+  findEarliest,
+  findLatest,
+  formatDate,
+  formatTime,
+  formatUtcMinute,
+  formatUtcSecond,
+  instantOf,
+  truncateToSecond,
+} from './model/instant.ts'
 export { capitalized } from './words/words.ts'
 export { whyTooOld } from './versions/too-old.ts'
 export { shownSetting, withheldSetting } from './metadata/shown-setting.ts'

@@ -4,7 +4,7 @@
  */
 
 import { type Action, counted } from '@restate-preflight/core'
-import { handlerKey } from '@restate-preflight/core/host'
+import { handlerKey, truncateToSecond } from '@restate-preflight/core/host'
 import { plainStepParts, stepParts } from './finding-text.ts'
 import { messageWithSteps, workflowCommandOf } from './github.ts'
 import { inline, listItem, table } from './markdown/escape.ts'
@@ -71,7 +71,7 @@ const junit = (original: CiResult): string => {
   ]
   const suite = element(
     'testsuite',
-    { ...totals, timestamp: startedAt.slice(0, 19) },
+    { ...totals, timestamp: truncateToSecond(startedAt) },
     `\n${body.map((part) => `  ${part}\n`).join('')}`,
   )
   return `<?xml version="1.0" encoding="UTF-8"?>\n${element('testsuites', totals, `\n${suite}\n`)}\n`

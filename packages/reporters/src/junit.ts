@@ -1,5 +1,5 @@
 import { counted } from '@restate-preflight/core'
-import { percent } from '@restate-preflight/core/host'
+import { percent, truncateToSecond } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { findingText } from './finding-text.ts'
 import { headlineForPrograms } from './summary/headline.ts'
@@ -127,7 +127,7 @@ const suiteElement = (
   xml: element(
     'testsuite',
     // The schema of Jenkins and Ant requires a local time without a zone. We use UTC.
-    { name, ...counts, timestamp: startedAt.slice(0, 19), time: seconds(durationMs) },
+    { name, ...counts, timestamp: truncateToSecond(startedAt), time: seconds(durationMs) },
     `\n${content.map((part) => `  ${part}\n`).join('')}`,
   ),
 })

@@ -1,6 +1,7 @@
 import type { MetadataDigest } from '../facts/facts.ts'
 import type { TypedMetadata } from '../facts/earlier-run-facts.ts'
 import type { Instant, Json } from '../model/index.ts'
+import { findLatest } from '../model/instant.ts'
 import { isRecord } from '../words/unknown-values.ts'
 
 /** A decoded metadata value by kind. `plain` is a value without a typed decoder, as a tree. */
@@ -35,12 +36,7 @@ export const modifiedAtOf = (object: MetadataObject): Instant | null => {
       return object.value.modifiedAt
     case 'epoch': {
       const { current, next } = object.value
-      return (
-        [current.modifiedAt, next?.modifiedAt ?? null]
-          .flatMap((at) => at ?? [])
-          .sort()
-          .at(-1) ?? null
-      )
+      return findLatest([current.modifiedAt, next?.modifiedAt].flatMap((at) => at ?? [])) ?? null
     }
     case 'partition-table':
     case 'plain':

@@ -1,5 +1,5 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import type { Recording } from '@restate-preflight/core/host'
+import { findEarliest, findLatest, type Recording } from '@restate-preflight/core/host'
 import type { PlannedCheck } from '../select/plan.ts'
 
 /** All snapshots of a run are compared with the same earlier one. Its facts are saved once, and only those that checks asked for. */
@@ -19,13 +19,9 @@ export const buildRecording = (
 
 /** The checked snapshot with the times and the cost of all reads of the run, including the later reads of the counters. */
 export const wholeRun = (first: Snapshot, all: readonly Snapshot[]): Snapshot => {
-  const endedAt =
-    all
-      .flatMap((snapshot) => [snapshot, ...(valueOf(snapshot, facts.memberReads) ?? [])])
-      .map((read) => read.endedAt)
-      .toSorted()
-      .at(-1) ?? first.endedAt
-  const takenAt = all.map((snapshot) => snapshot.takenAt).toSorted()[0] ?? first.takenAt
+  const reads = all.flatMap((snapshot) => [snapshot, ...(valueOf(snapshot, facts.memberReads) ?? [])])
+  const endedAt = findLatest(reads.map((read) => read.endedAt)) ?? first.endedAt
+  const takenAt = findEarliest(all.map((snapshot) => snapshot.takenAt)) ?? first.takenAt
   return {
     ...first,
     takenAt,

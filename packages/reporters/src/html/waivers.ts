@@ -1,3 +1,4 @@
+import { formatDate } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { html, prose, section, wideTable, type Markup } from './markup.ts'
 
@@ -19,7 +20,7 @@ export const waiversSection = ({ waivers }: Report): Markup | null =>
                 <th scope="row">${id}</th>
                 <td>${state}</td>
                 <td class="id">${check}</td>
-                <td>${expiresAt.slice(0, 10)}</td>
+                <td>${formatDate(expiresAt)}</td>
                 <td class="text">${prose(reason)}<br /><span class="faint">${prose(because)}</span></td>
               </tr>`,
           ),

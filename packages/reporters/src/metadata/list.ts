@@ -1,4 +1,5 @@
 import { counted, nodeNames } from '@restate-preflight/core'
+import { truncateToSecond } from '@restate-preflight/core/host'
 import type { MetadataListReport, MetadataListRow } from '@restate-preflight/engine'
 import { hanging, wrap } from '../screen/layout.ts'
 import { joinBlocks, pageOf, type ScreenMark, stepsBlock } from '../screen/page.ts'
@@ -74,7 +75,8 @@ const columns: readonly Column<MetadataListRow>[] = [
   { title: 'STATE', text: stateOf, rank: 0 },
   {
     title: 'MODIFIED (UTC)',
-    text: ({ summary }) => summary?.modifiedAt?.slice(0, 19).replace('T', ' ') ?? none,
+    text: ({ summary }) =>
+      summary?.modifiedAt == null ? none : truncateToSecond(summary.modifiedAt).replace('T', ' '),
     rank: 2,
   },
   {

@@ -3,7 +3,7 @@
  * @packageDocumentation
  */
 
-import { isHiddenByWaiver } from '@restate-preflight/core/host'
+import { findLatest, isHiddenByWaiver } from '@restate-preflight/core/host'
 import {
   hasReadCalls,
   isServiceOutage,
@@ -151,12 +151,7 @@ export const endProblems = (times: IncidentTimes, now: string): IncidentTimes =>
 
 /** The end of the last problem; null while one goes on. */
 export const findEnd = ({ problems }: IncidentTimes): string | null =>
-  problems.some(isOngoing)
-    ? null
-    : (problems
-        .flatMap(({ until }) => until ?? [])
-        .toSorted()
-        .at(-1) ?? null)
+  problems.some(isOngoing) ? null : (findLatest(problems.flatMap(({ until }) => until ?? [])) ?? null)
 
 /** How long an incident has had a problem. The time between a recovery and a relapse does not count. */
 export const measureDuration = (

@@ -1,6 +1,12 @@
 import { waiverText } from '@restate-preflight/reporters'
 import type { Severity } from '@restate-preflight/core'
-import { type AlertFormat, hourMs, instantOf, formatUtcSecond } from '@restate-preflight/core/host'
+import {
+  type AlertFormat,
+  findEarliest,
+  formatUtcSecond,
+  hourMs,
+  instantOf,
+} from '@restate-preflight/core/host'
 import { printable } from '@restate-preflight/reporters/formats'
 import { runbookPath } from '../paths.ts'
 import { type Alert, changeWordOf, dashboardOf, describeDuration, titleOf } from './alert.ts'
@@ -111,7 +117,7 @@ const postableAlerts = (alert: Alert, now: number): readonly object[] => {
       ...(alert.fix === null ? {} : { fix: alert.fix }),
     },
     // An alert that ends before it starts is refused.
-    startsAt: [since, endsAt, past].toSorted()[0],
+    startsAt: findEarliest([since, endsAt, past]),
     endsAt,
     generatorURL: alert.link,
   })

@@ -1,4 +1,5 @@
 import type { ClusterState, NodeState } from '@restate-preflight/core'
+import { findLatest, formatTime } from '@restate-preflight/core/host'
 import { breakable, html, type Markup, nodeMark, stateMarks } from '@restate-preflight/reporters/page'
 import type { Availability } from '../availability.ts'
 import type { Past, PastOutage, StatePeriod } from '../timeline.ts'
@@ -18,7 +19,7 @@ export interface LaneSegment {
 
 /** The end of a bar: the last run, or the present if runs have stopped. */
 export const findBarEnd = ({ until, pauses }: Past): string =>
-  [until, pauses.at(-1)?.until ?? until].toSorted()[1] ?? until
+  findLatest([until, pauses.at(-1)?.until ?? until]) ?? until
 
 /** The states of the cluster, or of a node, over time as a bar. `withServices` adds the outages of services, if they have no bars of their own. */
 export const lane = (
@@ -43,7 +44,7 @@ export const lane = (
     ...outages,
     ...withoutData(node, past),
   ]
-  const words = own.slice(-3).map(({ text, since }) => `${text} since ${since.slice(11, 16)} UTC`)
+  const words = own.slice(-3).map(({ text, since }) => `${text} since ${formatTime(since, 'hh:mm')} UTC`)
   const failure = (outages.length > 0 ? outages : failed).slice(-1).map((one) => `; ${segmentText(one)}`)
   return bar(`${label}: ${words.join(', then ') || 'unknown'}${failure.join('')}`, ordered, past)
 }
@@ -62,7 +63,8 @@ export const outageSegment = ({ problem, since, until }: PastOutage): LaneSegmen
 })
 
 /** A segment for screen readers. */
-export const segmentText = ({ text, since }: LaneSegment): string => `${text} at ${since.slice(11, 16)} UTC`
+export const segmentText = ({ text, since }: LaneSegment): string =>
+  `${text} at ${formatTime(since, 'hh:mm')} UTC`
 
 /** Draws segments on the time of `past`. */
 export const bar = (description: string, segments: readonly LaneSegment[], past: Past): Markup => {

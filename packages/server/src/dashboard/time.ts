@@ -1,4 +1,5 @@
 import { parsePeriod } from '@restate-preflight/config'
+import { formatTime } from '@restate-preflight/core/host'
 import { html, type Markup } from '@restate-preflight/reporters/page'
 import { utcTime } from '../utc-time.ts'
 
@@ -6,7 +7,7 @@ export const timeElement = (at: string): Markup => html`<time datetime="${at}">$
 
 /** A time of which the script shows the age, which changes without a new page. */
 export const ageMarkup = (at: string): Markup =>
-  html`<time class="age" datetime="${at}">at ${at.slice(11, 19)} UTC</time>`
+  html`<time class="age" datetime="${at}">at ${formatTime(at, 'hh:mm:ss')} UTC</time>`
 
 /** A time of which the script shows how far away it is. */
 export const waitMarkup = (at: string): Markup => html`<time class="wait faint" datetime="${at}"></time>`

@@ -6,7 +6,7 @@ import {
   nodesInContents,
 } from '@restate-preflight/engine'
 import { nodeNames, type ErrorRecord } from '@restate-preflight/core'
-import type { MetadataContent } from '@restate-preflight/core/host'
+import { formatTime, type MetadataContent } from '@restate-preflight/core/host'
 import { isStdoutLost } from '../../output/standard-streams.ts'
 import type { PlaceContents } from './contents.ts'
 import { jsonLine, printable } from '@restate-preflight/reporters/formats'
@@ -100,4 +100,4 @@ export const lineOf = ({ key, text }: MetadataDiffReport['changes'][number]): st
 
 /** `14:03:21.123  nodes_config: n1 (N3): storage state read-write → data-loss`, or one line of JSON. */
 export const watchLine = (at: string, { text, data }: WatchedChange, asJson: boolean): string =>
-  asJson ? jsonLine({ at, text, ...data }) : `${at.slice(11, 23)}  ${printable(text)}\n`
+  asJson ? jsonLine({ at, text, ...data }) : `${formatTime(at, 'hh:mm:ss.sss')}  ${printable(text)}\n`

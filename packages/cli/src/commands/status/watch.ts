@@ -1,4 +1,5 @@
 import { counted } from '@restate-preflight/core'
+import { formatTime } from '@restate-preflight/core/host'
 import type { AllClustersStatus, StatusReport } from '@restate-preflight/engine'
 import { watch, watchLine } from '../metadata/watch.ts'
 import { statusChanges } from './changes.ts'
@@ -18,7 +19,8 @@ export const showInPlace = async (
   textOf: (status: Status) => string,
 ): Promise<void> => {
   using screen = openScreen(process.stdout)
-  const timed = (status: Status) => `${new Date().toISOString().slice(11, 19)} UTC\n\n${textOf(status)}`
+  const timed = (status: Status) =>
+    `${formatTime(new Date().toISOString(), 'hh:mm:ss')} UTC\n\n${textOf(status)}`
   await watch({
     ...watched,
     begin: (status) => screen.show(timed(status)),

@@ -53,7 +53,7 @@ export const reportFutureCalls = (
       services: servicesOf(future.value),
       calls: callsThat(count, 'was', 'were'),
       left: elapsed(last.dueInSeconds * 1_000),
-      due: `${last.dueAt.slice(0, 19)}Z`,
+      due: `${last.dueAt.slice(0, 'YYYY-MM-DDThh:mm:ss'.length)}Z`,
       waiting: callsThat(waiting, 'waits', 'wait'),
       keys:
         holders.length === 0
