@@ -41,24 +41,11 @@ export const builtInFact = <T, Per extends SubjectKind>(
     ({ readonly reads: unknown } | { readonly compares: unknown }),
 ): FactDefinition<T, Per> => declareFact(definition)
 
-/** Requests with responses of this size. `calls` are the methods, with their names in Restate. */
-export const read = (
-  per: SharedRequest['per'],
-  rpcs: number,
-  bytes: SharedRequest['bytes'],
-  ...calls: readonly string[]
-): SharedRequest => ({
-  per,
-  rpcs,
-  bytes,
-  calls,
-})
-
 /** Requests that a healthy cluster does not need. */
 export const rarely = (one: SharedRequest): SharedRequest => ({ ...one, isRare: true })
 
 /** A size in bytes that grows with the cluster. */
-export const sized =
-  (base: number, perNode = 0, perPartition = 0) =>
+export const estimateBytes =
+  (base: number, { perNode = 0, perPartition = 0 } = {}) =>
   ({ nodes, partitions }: ClusterSize): number =>
     base + perNode * nodes + perPartition * partitions

@@ -4,7 +4,7 @@
  */
 
 import { briefMetrics } from './brief-metrics.ts'
-import { builtInFact, rarely, read, sized } from './fact-origin.ts'
+import { builtInFact, estimateBytes, rarely } from './fact-origin.ts'
 import {
   type CallProbes,
   type ClusterStateView,
@@ -95,7 +95,7 @@ const readFacts = {
     per: 'address',
     summary: 'the node that answers on a given address',
     // From the given address, assuming that there is only one.
-    reads: [reads.ident, read('run', 1, nodesBytes, getMetadata)],
+    reads: [reads.ident, { per: 'run', rpcs: 1, bytes: nodesBytes, calls: [getMetadata] }],
   }),
   ident: builtInFact<Ident, 'node'>({
     id: 'node.ident',
@@ -114,7 +114,7 @@ const readFacts = {
     per: 'node',
     summary: 'the node that answers on the registered address of the node',
     // Only if a given address is not the registered one.
-    reads: [reads.ident, rarely(read('run', 1, sized(260), getIdent))],
+    reads: [reads.ident, { per: 'run', rpcs: 1, bytes: estimateBytes(260), calls: [getIdent], isRare: true }],
     brief: ({ address, nodeId, certificate }) => ({
       address,
       nodeId: nodeId === null ? null : formatNodeId(nodeId),
@@ -125,7 +125,7 @@ const readFacts = {
     id: 'node.cached-nodes-config',
     per: 'node',
     summary: "nodes_config in the node's cache (GetMetadata)",
-    reads: [read('node', 1, nodesBytes, getMetadata)],
+    reads: [{ per: 'node', rpcs: 1, bytes: nodesBytes, calls: [getMetadata] }],
     costly: true,
     brief: briefDigest,
   }),
@@ -133,7 +133,7 @@ const readFacts = {
     id: 'node.cached-partition-table',
     per: 'node',
     summary: "partition_table in the node's cache (GetMetadata)",
-    reads: [read('node', 1, tableBytes, getMetadata)],
+    reads: [{ per: 'node', rpcs: 1, bytes: tableBytes, calls: [getMetadata] }],
     costly: true,
     brief: briefDigest,
   }),
@@ -141,7 +141,7 @@ const readFacts = {
     id: 'node.cached-logs',
     per: 'node',
     summary: "bifrost_config in the node's cache (GetMetadata)",
-    reads: [read('node', 1, logsBytes, getMetadata)],
+    reads: [{ per: 'node', rpcs: 1, bytes: logsBytes, calls: [getMetadata] }],
     costly: true,
     brief: briefDigest,
   }),
@@ -150,7 +150,7 @@ const readFacts = {
     per: 'node',
     summary: "schema_registry in the node's cache (GetMetadata)",
     // The size is that for a few services.
-    reads: [read('node', 1, sized(3_000), getMetadata)],
+    reads: [{ per: 'node', rpcs: 1, bytes: estimateBytes(3_000), calls: [getMetadata] }],
     costly: true,
     brief: briefDigest,
   }),
@@ -165,7 +165,7 @@ const readFacts = {
     id: 'node.metadata-server',
     per: 'node',
     summary: 'the Raft status of the metadata server (MetadataServerSvc.Status)',
-    reads: [read('node', 1, sized(80, 12), 'MetadataServerSvc.Status')],
+    reads: [reads.metadataServerStatus],
     brief: (view) => ({
       status: view.status,
       leader: view.leader === null ? null : `N${view.leader}`,
@@ -218,21 +218,25 @@ const readFacts = {
     id: 'metadata.store-health',
     per: 'cluster',
     summary: 'what etcd reports about itself at the addresses in the settings of the nodes (GET /health)',
-    reads: [rarely(read('run', 4, sized(300, 2_600), query, 'GET /health'))],
+    reads: [reads.storeHealth],
   }),
   clock: builtInFact<NodeClock, 'node'>({
     id: 'node.clock',
     per: 'node',
     summary: 'how far the clock of the node is ahead of this machine, from the times in its replies',
     // If clocks differ, imprecise ones are measured again.
-    reads: [reads.ident, reads.view, rarely(read('node', 6, sized(1_560), getIdent))],
+    reads: [
+      reads.ident,
+      reads.view,
+      { per: 'node', rpcs: 6, bytes: estimateBytes(1_560), calls: [getIdent], isRare: true },
+    ],
   }),
   gossip: builtInFact<GossipView, 'node'>({
     id: 'node.gossip',
     per: 'node',
     summary:
       'the nodes that are alive according to the gossip of an admin node (ClusterCtrlSvc.Query of the table nodes)',
-    reads: [read('node', 1, sized(810, 12), query)],
+    reads: [{ per: 'node', rpcs: 1, bytes: estimateBytes(810, { perNode: 12 }), calls: [query] }],
     costly: true,
     brief: ({ nodes }) => Object.fromEntries(nodes.map(({ id, state }) => [`N${id}`, state])),
   }),
@@ -240,7 +244,7 @@ const readFacts = {
     id: 'node.settings',
     per: 'node',
     summary: 'a fixed list of node settings without secrets (ClusterCtrlSvc.Query of the table config)',
-    reads: [read('run', 1, sized(200, 2_600), query)],
+    reads: [{ per: 'run', rpcs: 1, bytes: estimateBytes(200, { perNode: 2_600 }), calls: [query] }],
     brief: (settings) => ({ settings: Object.keys(settings).length }),
   }),
   probes: builtInFact<CallProbes, 'cluster'>({
@@ -249,8 +253,8 @@ const readFacts = {
     summary: 'which partitions answer through which ingress (GET /restate/invocation/ID/output)',
     // Large clusters get fewer.
     reads: [
-      read('node', 1, sized(60), 'GET /restate/health'),
-      read('ingress and partition', 1, sized(80), 'GET /restate/invocation/ID/output'),
+      { per: 'node', rpcs: 1, bytes: estimateBytes(60), calls: ['GET /restate/health'] },
+      reads.partitionProbes,
     ],
     brief: ({ ingresses }) =>
       ingresses.slice(0, 10).map(({ node, answered, unanswered, error }) => ({
@@ -274,7 +278,12 @@ const readFacts = {
     per: 'metadata-key',
     summary: 'the value of a key in the metadata store; null if the key does not exist',
     // The size of the optional keys is that for a few services.
-    reads: [reads.table, reads.logs, read('run', 2, sized(3_000), proxyGet), reads.epochs],
+    reads: [
+      reads.table,
+      reads.logs,
+      { per: 'run', rpcs: 2, bytes: estimateBytes(3_000), calls: [proxyGet] },
+      reads.epochs,
+    ],
     brief: (value) => (value === null ? null : briefDigest(value)),
   }),
   ...lastRoundFacts,
@@ -324,14 +333,16 @@ const readFacts = {
     summary:
       'the last LSN that was trimmed from the log of the partition; 0 if none was (ClusterCtrlSvc.Query of the table loglet_workers)',
     // Logs that the log servers have not used since they started need a request each, as do all logs before 1.7.
-    reads: [reads.table, reads.logs, read('run', 1, sized(300, 0, 30), query, 'ClusterCtrlSvc.DescribeLog')],
+    reads: [reads.table, reads.logs, reads.logDescription],
   }),
   logletTails: builtInFact<LogletTails, 'cluster'>({
     id: 'logs.loglet-tails',
     per: 'cluster',
     summary:
       'how far each log server has received the loglets that are in use (ClusterCtrlSvc.Query of the table loglet_workers)',
-    reads: [read('run', 1, sized(600, 600, 120), query)],
+    reads: [
+      { per: 'run', rpcs: 1, bytes: estimateBytes(600, { perNode: 600, perPartition: 120 }), calls: [query] },
+    ],
     brief: ({ copies, unanswered }) => ({ copies: copies.length, unanswered }),
   }),
 } as const

@@ -4,7 +4,7 @@
  */
 
 import type { MetadataKey } from '../model/index.ts'
-import { builtInFact, rarely, read, sized } from './fact-origin.ts'
+import { builtInFact, estimateBytes } from './fact-origin.ts'
 import { getMetadata } from './shared-reads.ts'
 
 /** Versions of the cached keys, read from the store again at the end; null for a key that does not exist. */
@@ -20,13 +20,15 @@ export const lastRoundFacts = {
     per: 'cluster',
     summary: 'the versions in the metadata store after all nodes have reported theirs',
     // Only if metadata has changed during the run.
-    reads: [rarely(read('run', 4, sized(40), 'MetadataProxySvc.GetVersion'))],
+    reads: [
+      { per: 'run', rpcs: 4, bytes: estimateBytes(40), calls: ['MetadataProxySvc.GetVersion'], isRare: true },
+    ],
   }),
   lostRegistryCodecs: builtInFact<readonly (number | null)[], 'cluster'>({
     id: 'metadata.lost-registry-codecs',
     per: 'cluster',
     summary:
       'the codecs of schema_registry in the caches that are newer than the metadata store; null for a cache that could not be read',
-    reads: [rarely(read('node', 1, sized(1_000), getMetadata))],
+    reads: [{ per: 'node', rpcs: 1, bytes: estimateBytes(1_000), calls: [getMetadata], isRare: true }],
   }),
 } as const

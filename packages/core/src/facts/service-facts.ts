@@ -4,7 +4,7 @@
  */
 
 import type { FactDefinition } from './fact.ts'
-import { builtInFact, rarely, read, type SharedRequest, sized } from './fact-origin.ts'
+import { builtInFact, estimateBytes, type SharedRequest } from './fact-origin.ts'
 import type {
   AdminApi,
   CallOutcomes,
@@ -24,13 +24,13 @@ import type {
 
 /** The requests that several facts share. All sizes are those for a few services. */
 const reads = {
-  version: read('run', 1, sized(600), 'GET /version'),
-  subscriptions: read('run', 1, sized(20), 'GET /subscriptions'),
-  deployments: read('run', 1, sized(2_000), 'GET /deployments'),
-  counts: read('run', 2, sized(5_000), 'POST /query'),
+  version: { per: 'run', rpcs: 1, bytes: estimateBytes(600), calls: ['GET /version'] },
+  subscriptions: { per: 'run', rpcs: 1, bytes: estimateBytes(20), calls: ['GET /subscriptions'] },
+  deployments: { per: 'run', rpcs: 1, bytes: estimateBytes(2_000), calls: ['GET /deployments'] },
+  counts: { per: 'run', rpcs: 2, bytes: estimateBytes(5_000), calls: ['POST /query'] },
   /** Only if the counts show calls that may be stuck, or if a sample is read. */
-  details: rarely(read('run', 12, sized(1_000), 'POST /query')),
-}
+  details: { per: 'run', rpcs: 12, bytes: estimateBytes(1_000), calls: ['POST /query'], isRare: true },
+} satisfies Record<string, SharedRequest>
 
 const adminFact = <T>(
   id: string,
@@ -59,7 +59,7 @@ const services = adminFact<readonly Service[]>(
   'admin.services',
   'the latest revision of each service, with its handlers and settings (GET /services)',
   sizeOf,
-  [read('run', 1, sized(5_000), 'GET /services')],
+  [{ per: 'run', rpcs: 1, bytes: estimateBytes(5_000), calls: ['GET /services'] }],
 )
 
 const invocations = adminFact<InvocationCounts>(
@@ -94,7 +94,7 @@ export const serviceFacts = {
     'admin.registry-views',
     'the deployments that new connections see; empty unless the URL of the Admin API is given (POST /query)',
     sizeOf,
-    [rarely(read('run', 24, sized(100), 'POST /query'))],
+    [{ per: 'run', rpcs: 24, bytes: estimateBytes(100), calls: ['POST /query'], isRare: true }],
   ),
   services,
   subscriptions: adminFact<readonly Subscription[]>(

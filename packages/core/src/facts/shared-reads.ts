@@ -3,24 +3,59 @@
  * @packageDocumentation
  */
 
-import { read, sized } from './fact-origin.ts'
+import { estimateBytes, type SharedRequest } from './fact-origin.ts'
 
 export const getIdent = 'NodeCtlSvc.GetIdent'
 export const getMetadata = 'NodeCtlSvc.GetMetadata'
 export const proxyGet = 'MetadataProxySvc.Get'
 export const query = 'ClusterCtrlSvc.Query'
 
-export const nodesBytes = sized(150, 330)
-export const tableBytes = sized(150, 0, 70)
-export const logsBytes = sized(250, 0, 330)
+export const nodesBytes = estimateBytes(150, { perNode: 330 })
+export const tableBytes = estimateBytes(150, { perPartition: 70 })
+export const logsBytes = estimateBytes(250, { perPartition: 330 })
 
-/** The requests that several facts share. */
+/** Facts that list the same entry share its requests. */
 export const reads = {
-  ident: read('node', 1, sized(260), getIdent),
-  linearizable: read('node', 1, nodesBytes, proxyGet),
-  view: read('node', 1, sized(0, 30, 180), 'ClusterCtrlSvc.GetClusterState'),
-  metrics: read('node', 1, sized(165_000, 0, 3_600), 'GET /metrics'),
-  table: read('run', 1, tableBytes, proxyGet),
-  logs: read('run', 1, logsBytes, proxyGet),
-  epochs: read('partition', 1, sized(330), proxyGet),
-}
+  ident: { per: 'node', rpcs: 1, bytes: estimateBytes(260), calls: [getIdent] },
+  linearizable: { per: 'node', rpcs: 1, bytes: nodesBytes, calls: [proxyGet] },
+  view: {
+    per: 'node',
+    rpcs: 1,
+    bytes: estimateBytes(0, { perNode: 30, perPartition: 180 }),
+    calls: ['ClusterCtrlSvc.GetClusterState'],
+  },
+  metrics: {
+    per: 'node',
+    rpcs: 1,
+    bytes: estimateBytes(165_000, { perPartition: 3_600 }),
+    calls: ['GET /metrics'],
+  },
+  table: { per: 'run', rpcs: 1, bytes: tableBytes, calls: [proxyGet] },
+  logs: { per: 'run', rpcs: 1, bytes: logsBytes, calls: [proxyGet] },
+  epochs: { per: 'partition', rpcs: 1, bytes: estimateBytes(330), calls: [proxyGet] },
+  metadataServerStatus: {
+    per: 'node',
+    rpcs: 1,
+    bytes: estimateBytes(80, { perNode: 12 }),
+    calls: ['MetadataServerSvc.Status'],
+  },
+  storeHealth: {
+    per: 'run',
+    rpcs: 4,
+    bytes: estimateBytes(300, { perNode: 2_600 }),
+    calls: [query, 'GET /health'],
+    isRare: true,
+  },
+  partitionProbes: {
+    per: 'ingress and partition',
+    rpcs: 1,
+    bytes: estimateBytes(80),
+    calls: ['GET /restate/invocation/ID/output'],
+  },
+  logDescription: {
+    per: 'run',
+    rpcs: 1,
+    bytes: estimateBytes(300, { perPartition: 30 }),
+    calls: [query, 'ClusterCtrlSvc.DescribeLog'],
+  },
+} satisfies Record<string, SharedRequest>
