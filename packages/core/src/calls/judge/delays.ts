@@ -4,58 +4,40 @@ import { withoutBurst } from './baseline.ts'
 import type { CallEvidence } from './evidence.ts'
 import { hasRecovered } from './recovery.ts'
 import { countOf, countOlder, hasSucceeded, isOpen, quantileSeconds } from './series.ts'
-import { type FailureCount, totalOf } from './shares.ts'
+import type { FailureCount } from './shares.ts'
 import { thresholds } from './thresholds.ts'
 
-/** The calls that late calls are compared with. Undefined if the delay is over or was brief, or if it is work that moves. */
+/** The calls that late calls are compared with. Undefined if the delay is over, is acceptable, was brief, or is a batch that makes progress. */
 export const findDelayBaseline = (evidence: CallEvidence): FailureCount | undefined => {
-  const { limits, groupsWith, lateSeconds, waits } = evidence
-  const { bad, onsetSeconds, sinceFirst, after, usual, now } = evidence.trends.late
-  if (bad.length === 0 || (!bad.some(isOpen) && hasRecovered(sinceFirst, evidence))) return undefined
+  const { bad: late, sinceFirst, after: sinceRelease } = evidence.trends.late
+  if (late.length === 0 || (!late.some(isOpen) && hasRecovered(sinceFirst, evidence))) return undefined
   // A wait that is acceptable while it is open stays so. An ended call does not show whether it has waited.
-  if (waits === 'unlimited' && bad.every(hasSucceeded)) return undefined
-  const end = bad.some(isOpen) ? 0 : changedAgo(...bad).newest
-  const halfway = (onsetSeconds + end) / 2
-  // The first calls of a batch end before they are late.
-  const done = groupsWith('ok').filter((group) => {
-    const { newest } = startedAgo(group)
-    return hasSucceeded(group) && newest > halfway && changedAgo(group).newest < halfway / 2
-  })
-  const moving = [...bad.filter((group) => !isOpen(group) || isInMovingQueue(group)), ...done]
-  const isMoving = changedAgo(...moving).newest - end < Math.max(lateSeconds, limits.seconds)
-  const delayed = [...bad, ...groupsWith('open')]
-  const isBatch =
-    isMoving && countOlder(delayed, 'started', halfway) >= thresholds.batchShare * countOf(delayed)
-  const isBrief = end > 0 && onsetSeconds - end < limits.seconds
+  if (evidence.waits === 'unlimited' && late.every(hasSucceeded)) return undefined
+  const { makesProgress, isBatch, isBrief } = classifyDelay(evidence)
   // If even the first call of a release was slow, no queue explains it.
   const isAllSlow =
-    after.failed === after.calls && bad.every((group) => !isOpen(group) && group.erredSeconds === undefined)
+    sinceRelease.failed === sinceRelease.calls &&
+    late.every((group) => !isOpen(group) && group.erredSeconds === undefined)
   if ((isBatch || isBrief) && !isAllSlow) return undefined
-  // The first calls in a queue are quick, but show nothing about the time before it.
-  const earlier = withoutBurst(
-    [...usual.slices, ...now.slices].filter(
-      ({ ageSeconds, parts }) =>
-        parts.every(({ group }) => ageSeconds - (isMoving ? group.seconds : 0) > onsetSeconds) ||
-        ageSeconds > onsetSeconds + lateSeconds,
-    ),
-  )
-  return isMoving && earlier.calls < thresholds.minBaselineCalls ? totalOf([]) : earlier
+  return countCallsBeforeDelay(evidence, makesProgress)
 }
 
 /** Whether the late calls get their answers, and are either few or came with a surge of work that builds no queue. */
 export const isMerelySlow = ({ groups, limits, trends }: CallEvidence): boolean => {
-  const { bad, sinceFirst, onsetSeconds } = trends.late
-  const unanswered = bad.filter((group) => !hasSucceeded(group))
-  if (sinceFirst.failed < thresholds.manyCalls) return countOf(unanswered) < limits.calls
-  const longest = Math.max(0, ...bad.filter(hasSucceeded).map(({ seconds }) => seconds))
-  const isAtWork = ({ state, seconds }: CallGroup): boolean =>
-    (state === 'running' || state === 'in-step') && seconds < thresholds.lateFactor * longest
-  const length = onsetSeconds - startedAgo(...bad).newest
-  const before =
-    countOlder(groups, 'started', onsetSeconds) -
-    countOlder(groups, 'started', onsetSeconds + thresholds.surgeFactor * length)
-  const hasPast = startedAgo(...groups).oldest > onsetSeconds + thresholds.surgeFactor * length
-  return unanswered.every(isAtWork) && hasPast && sinceFirst.failed > before
+  const { bad: late, sinceFirst, onsetSeconds } = trends.late
+  const lateCount = sinceFirst.failed
+  const unanswered = late.filter((group) => !hasSucceeded(group))
+  if (lateCount < thresholds.manyCalls) return countOf(unanswered) < limits.calls
+  const longestSuccess = Math.max(0, ...late.filter(hasSucceeded).map(({ seconds }) => seconds))
+  const mayStillSucceed = ({ state, seconds }: CallGroup): boolean =>
+    (state === 'running' || state === 'in-step') && seconds < thresholds.lateFactor * longestSuccess
+  // A surge has more calls than a much longer window just before it.
+  const surgeSeconds = onsetSeconds - startedAgo(...late).newest
+  const windowStartAgo = onsetSeconds + thresholds.surgeFactor * surgeSeconds
+  const callsInWindow =
+    countOlder(groups, 'started', onsetSeconds) - countOlder(groups, 'started', windowStartAgo)
+  const isWindowCovered = startedAgo(...groups).oldest > windowStartAgo
+  return unanswered.every(mayStillSucceed) && isWindowCovered && lateCount > callsInWindow
 }
 
 /** Whether most of these late calls are still open, and have outlasted those that ended. */
@@ -71,3 +53,49 @@ export const mostlyHang = (late: readonly CallGroup[]): boolean => {
 export const isInMovingQueue = (group: CallGroup): boolean =>
   (group.state.startsWith('behind') || group.state === 'unstarted') &&
   changedAgo(group).newest < startedAgo(group).newest - 1
+
+interface DelayTraits {
+  /** Whether calls have ended, or have advanced in a queue, until shortly before the end of the delay. */
+  readonly makesProgress: boolean
+  /** Whether it makes progress, and most of its calls arrived in its first half. */
+  readonly isBatch: boolean
+  /** Whether it has ended within the time limit. */
+  readonly isBrief: boolean
+}
+
+/** All points in time are in seconds before the snapshot, so a larger number is earlier. */
+const classifyDelay = ({ trends, limits, groupsWith, lateSeconds }: CallEvidence): DelayTraits => {
+  const { bad: late, onsetSeconds: beganAgo } = trends.late
+  const endedAgo = late.some(isOpen) ? 0 : changedAgo(...late).newest
+  const middleAgo = (beganAgo + endedAgo) / 2
+  // The first calls of a batch end before they are late.
+  const endedInTime = groupsWith('ok').filter(
+    (group) =>
+      hasSucceeded(group) && startedAgo(group).newest > middleAgo && changedAgo(group).newest < middleAgo / 2,
+  )
+  const progressed = [...late.filter((group) => !isOpen(group) || isInMovingQueue(group)), ...endedInTime]
+  const makesProgress = changedAgo(...progressed).newest - endedAgo < Math.max(lateSeconds, limits.seconds)
+  const delayed = [...late, ...groupsWith('open')]
+  return {
+    makesProgress,
+    isBatch:
+      makesProgress && countOlder(delayed, 'started', middleAgo) >= thresholds.batchShare * countOf(delayed),
+    isBrief: endedAgo > 0 && beganAgo - endedAgo < limits.seconds,
+  }
+}
+
+/** The first calls in a queue are quick, but show nothing about the time before it. So if calls make progress, they must have ended before it. */
+const countCallsBeforeDelay = (
+  { trends, lateSeconds }: CallEvidence,
+  makesProgress: boolean,
+): FailureCount => {
+  const { onsetSeconds, usual: baseline, now: lastPeriod } = trends.late
+  const earlier = withoutBurst(
+    [...baseline.slices, ...lastPeriod.slices].filter(
+      ({ ageSeconds, parts }) =>
+        parts.every(({ group }) => ageSeconds - (makesProgress ? group.seconds : 0) > onsetSeconds) ||
+        ageSeconds > onsetSeconds + lateSeconds,
+    ),
+  )
+  return makesProgress && earlier.calls < thresholds.minBaselineCalls ? { calls: 0, failed: 0 } : earlier
+}
