@@ -1,6 +1,9 @@
 import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
+import type { Cluster } from '@restate-preflight/cluster'
+import type { Settings } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
+import type { MetadataDiffReport } from '@restate-preflight/engine'
 import { PreflightCommand } from '../../running/base-command.ts'
 import { startRun } from '../../running/command-run.ts'
 import { repeatable } from '../../flags/flags.ts'
@@ -12,6 +15,7 @@ import {
   protectSecrets,
   withoutDefaultTimeout,
 } from './metadata-flags.ts'
+import type { Operand } from './operands.ts'
 import { parseOutputs, isJsonWatch } from '../../output/outputs.ts'
 
 export default class MetadataDiff extends PreflightCommand {
@@ -54,74 +58,108 @@ Exit codes: 0 no differences, 1 differences found, 3 some metadata could not be 
     const settings = this.settingsFrom(await this.readConfig(flags), flags)
     const outputs = protectSecrets(parseOutputs(flags.output ?? [], ['pretty', 'json']), flags)
     const intervalMs = parseInterval(flags.interval)
-    const keys = flags.key ?? []
-    const redact = !flags['no-redact']
-    const [first, second] = places(args.before, args.after, flags.watch)
+    validatePlaces(args.before, args.after, flags.watch)
     using run = startRun(flags, withoutDefaultTimeout(settings, flags), { prepared: null })
-    const { signal } = run
-    const asJson = flags.watch && isJsonWatch(outputs)
+    const options: DiffOptions = {
+      keys: flags.key ?? [],
+      redact: !flags['no-redact'],
+      asJson: flags.watch && isJsonWatch(outputs),
+      intervalMs,
+      signal: run.signal,
+    }
+    if (args.before === undefined) return await watchStore(settings, options)
+
     const { connect } = await import('../../connect/connection.ts')
-    const { parseOperand, readOperand } = await import('./operands.ts')
-    if (first === undefined) {
-      const { readKeys } = await import('./read-keys.ts')
-      const { watchContents } = await import('./watch-contents.ts')
-      await using cluster = await connect(settings)
-      await watchContents({
-        read: async () => readKeys(await cluster.discover({ signal }), keys),
-        isShown: () => true,
-        redact,
-        asJson,
-        intervalMs,
-        signal,
-      })
-      process.exitCode = finishWatch(signal)
-      return
-    }
-    const { diffExitCode, diffReport } = await import('./diff.ts')
-    const operands = [parseOperand(first), parseOperand(second ?? 'store')] as const
-    // What is missing in a cache appears as removed, and what has changed since a snapshot as changed.
-    const isCache = second === undefined && operands[0].kind === 'cache'
-    const [before, after] = isCache ? [operands[1], operands[0]] : operands
-    const isOffline = operands.every(({ kind }) => kind === 'file')
+    const { diffExitCode } = await import('./diff.ts')
+    const sides = await parseSides(args.before, args.after)
+    const isOffline = sides.before.kind === 'file' && sides.after.kind === 'file'
     await using cluster = isOffline ? null : await connect(settings)
-    const compare = async () => {
-      const reader = cluster === null ? null : await cluster.discover({ signal })
-      const read = (operand: typeof before) => readOperand(operand, reader, keys, redact)
-      // Versions in the store only increase, so the store must be read after the caches that it is compared with.
-      if (before.kind === 'store') {
-        const late = await read(after)
-        return diffReport(await read(before), late, reader)
-      }
-      return diffReport(await read(before), await read(after), reader)
-    }
-    if (flags.watch) {
-      const { watch, watchLine } = await import('./watch.ts')
-      const { differenceChanges } = await import('./watch-difference.ts')
-      await watch({
-        read: compare,
-        changes: differenceChanges,
-        begin: ({ changes, keys: compared }) =>
-          process.stderr.write(`watching ${compared.length} keys, ${changes.length} differences now\n`),
-        onChange: (change) => process.stdout.write(watchLine(new Date().toISOString(), change, asJson)),
-        intervalMs,
-        signal,
-      })
-      process.exitCode = finishWatch(signal)
-      return
-    }
-    const report = await compare()
-    const exitCode = exitCodeUnlessAborted(signal, diffExitCode(report))
+    if (flags.watch) return await watchDifferences(sides, cluster, options)
+
+    const report = await compareSides(sides, cluster, options)
+    const exitCode = exitCodeUnlessAborted(run.signal, diffExitCode(report))
     const { metadataDiffPretty } = await import('@restate-preflight/reporters')
     run.finish(report, { outputs, exitCode, pretty: metadataDiffPretty })
   }
 }
 
+interface DiffOptions {
+  /** Empty for all keys. */
+  readonly keys: readonly string[]
+  readonly redact: boolean
+  readonly asJson: boolean
+  readonly intervalMs: number
+  readonly signal: AbortSignal
+}
+
+interface Sides {
+  readonly before: Operand
+  readonly after: Operand
+}
+
+/** A single place is compared with the store. What is missing in a cache appears as removed, and what has changed since a snapshot as changed. */
+const parseSides = async (firstPlace: string, secondPlace: string | undefined): Promise<Sides> => {
+  const { parseOperand } = await import('./operands.ts')
+  const first = parseOperand(firstPlace)
+  if (secondPlace !== undefined) return { before: first, after: parseOperand(secondPlace) }
+  const store: Operand = { kind: 'store' }
+  return first.kind === 'cache' ? { before: store, after: first } : { before: first, after: store }
+}
+
+/** `cluster` is null if both sides are files. */
+const compareSides = async (
+  { before, after }: Sides,
+  cluster: Cluster | null,
+  { keys, redact, signal }: DiffOptions,
+): Promise<MetadataDiffReport> => {
+  const { diffReport } = await import('./diff.ts')
+  const { readOperand } = await import('./operands.ts')
+  const reader = cluster === null ? null : await cluster.discover({ signal })
+  const read = (operand: Operand) => readOperand(operand, reader, keys, redact)
+  // Versions in the store only increase, so the store must be read after the caches that it is compared with.
+  if (before.kind === 'store') {
+    const afterContents = await read(after)
+    return diffReport(await read(before), afterContents, reader)
+  }
+  return diffReport(await read(before), await read(after), reader)
+}
+
+const watchDifferences = async (
+  sides: Sides,
+  cluster: Cluster | null,
+  options: DiffOptions,
+): Promise<void> => {
+  const { asJson, intervalMs, signal } = options
+  const { watch, watchLine } = await import('./watch.ts')
+  const { differenceChanges } = await import('./watch-difference.ts')
+  await watch({
+    read: () => compareSides(sides, cluster, options),
+    changes: differenceChanges,
+    begin: ({ changes, keys }) =>
+      process.stderr.write(`watching ${keys.length} keys, ${changes.length} differences now\n`),
+    onChange: (change) => process.stdout.write(watchLine(new Date().toISOString(), change, asJson)),
+    intervalMs,
+    signal,
+  })
+  process.exitCode = finishWatch(signal)
+}
+
+const watchStore = async (settings: Settings, { keys, ...options }: DiffOptions): Promise<void> => {
+  const { signal } = options
+  const { connect } = await import('../../connect/connection.ts')
+  const { readKeys } = await import('./read-keys.ts')
+  const { watchContents } = await import('./watch-contents.ts')
+  await using cluster = await connect(settings)
+  await watchContents({
+    ...options,
+    read: async () => readKeys(await cluster.discover({ signal }), keys),
+    isShown: () => true,
+  })
+  process.exitCode = finishWatch(signal)
+}
+
 /** @throws PreflightError RP1007 if there is nothing to compare. */
-const places = (
-  before: string | undefined,
-  after: string | undefined,
-  watches: boolean,
-): readonly [string | undefined, string | undefined] => {
+const validatePlaces = (before: string | undefined, after: string | undefined, watches: boolean): void => {
   if (before === undefined && !watches) {
     throw new PreflightError(
       'RP1007',
@@ -134,5 +172,4 @@ const places = (
       'The store cannot be compared with itself. To see how it changes, use --watch without a place.',
     )
   }
-  return [before, after]
 }
