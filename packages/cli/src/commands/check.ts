@@ -98,44 +98,44 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     using notices = holdNotices(flags.problems)
     const loaded = await this.readConfig(flags)
     if (flags.all) return await this.checkAll(loaded, flags, argv, notices)
-    const given = this.settingsFromArgs(loaded, flags, argv)
-    const outputs = parseOutputs(given.output, formatNames)
-    const prepared = await prepareForCheck(loaded, given)
-    const settings = flags.from === undefined ? await chooseTarget(prepared.plan, given) : given
-    const earlier = flags.since === undefined ? undefined : await readRecording(flags.since)
-    const { report, recording } = await checkTarget(settings, {
+    const requested = this.settingsFromArgs(loaded, flags, argv)
+    const outputs = parseOutputs(requested.output, formatNames)
+    const prepared = await prepareForCheck(loaded, requested)
+    const settings = flags.from === undefined ? await chooseTarget(prepared.plan, requested) : requested
+    const earlierSnapshot = flags.since === undefined ? undefined : await readRecording(flags.since)
+    const { report, recording: snapshot } = await checkTarget(settings, {
       loaded,
       flags,
       prepared,
       tool: this.tool,
-      earlier,
+      earlier: earlierSnapshot,
     })
     notices.printUnlessPassed(report.gate.passed)
     const { publishReport, printResultIfOnlyFiles } = await import('../reports/write-formats.ts')
-    const failures = await publishReport(outputs, report, { flags, plugins: prepared.plugins })
-    await printResultIfOnlyFiles(outputs, report, { flags, failures })
+    const writeErrors = await publishReport(outputs, report, { flags, plugins: prepared.plugins })
+    await printResultIfOnlyFiles(outputs, report, { flags, failures: writeErrors })
     // Last, because an error must not prevent the reports.
     const file = flags['save-snapshot']
     if (file === undefined) return
     const { verifyReadable } = await import('../saved/read-saved-file.ts')
-    writeOutput(verifyReadable(`${JSON.stringify(recording)}\n`, file), file)
+    writeOutput(verifyReadable(`${JSON.stringify(snapshot)}\n`, file), file)
   }
 
   private async checkAll(
     loaded: LoadedConfig,
     flags: InferredFlags<typeof Check.flags>,
-    words: readonly unknown[],
+    args: readonly unknown[],
     notices: HeldNotices,
   ): Promise<void> {
     const { checkAll, configuredClusters } = await import('../check/all-clusters.ts')
     const settingsOf = (listedCluster?: string) =>
-      this.settingsFromArgs(loaded, { ...flags, listedCluster }, words)
-    const settings = this.settingsFromArgs(loaded, flags, words)
+      this.settingsFromArgs(loaded, { ...flags, listedCluster }, args)
+    const settings = this.settingsFromArgs(loaded, flags, args)
     const outputs = outputsForAll(parseOutputs(settings.output, formatNames), allClustersFormatNames)
-    const prepareCluster = sharePlans(loaded, (own) => prepareForCheck(loaded, own))
+    const prepareCluster = sharePlans(loaded, (clusterSettings) => prepareForCheck(loaded, clusterSettings))
     const clusters = []
-    for (const own of configuredClusters(loaded).map(settingsOf))
-      clusters.push({ settings: own, prepared: await prepareCluster(own) })
+    for (const clusterSettings of configuredClusters(loaded).map(settingsOf))
+      clusters.push({ settings: clusterSettings, prepared: await prepareCluster(clusterSettings) })
     const waivers = await loadRunWaivers(loaded, settings, clusters[0]?.prepared.plugins ?? [])
     using run = startRun(flags, settings, { prepared: null, settingsOf })
     const { streams, signal, progress } = run
@@ -154,8 +154,8 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     const { printWriteErrors, printResultIfOnlyFiles, writeAllClusters } =
       await import('../reports/write-formats.ts')
     const completed = run.completed(report)
-    const failures = await writeAllClusters(outputs, completed, { flags, stdout: streams.stdout })
-    await printResultIfOnlyFiles(outputs, completed, { flags, failures })
-    printWriteErrors(failures, streams.stderr)
+    const writeErrors = await writeAllClusters(outputs, completed, { flags, stdout: streams.stdout })
+    await printResultIfOnlyFiles(outputs, completed, { flags, failures: writeErrors })
+    printWriteErrors(writeErrors, streams.stderr)
   }
 }

@@ -20,6 +20,7 @@ export type JournalEntries =
 
 export const noJournalsReason = 'Restate shows journals only since 1.7'
 
+/** Converts the rows of one call to the frames that Restate would send to a deployment. */
 export const parseJournalRows = (rows: readonly EntryRow[]): JournalEntries => {
   const sorted = rows.toSorted((a, b) => a.index - b.index)
   if (sorted.length === 0 || sorted.some(({ entry_type }) => entry_type === 'Command: Output'))
@@ -36,9 +37,9 @@ export const parseJournalRows = (rows: readonly EntryRow[]): JournalEntries => {
     return {
       kind: 'read',
       frames,
-      steps: frames.flatMap(stepOf),
-      hasFailure: hasFailure(frames),
-      hasFiredTimer: hasFiredTimer(frames),
+      steps: frames.flatMap(decodeStep),
+      hasFailure: hasFailureAfterLastStep(frames),
+      hasFiredTimer: hasTimerAfterLastStep(frames),
     }
   } catch {
     return unreadable('the journal has an entry that is not valid protobuf')
@@ -47,7 +48,8 @@ export const parseJournalRows = (rows: readonly EntryRow[]): JournalEntries => {
 
 const unreadable = (reason: string): JournalEntries => ({ kind: 'unreadable', reason })
 
-const stepOf = ({ type, body }: Frame): readonly JournalStep[] => {
+/** Empty for a frame that is not a step, such as a notification. */
+const decodeStep = ({ type, body }: Frame): readonly JournalStep[] => {
   const kind = stepKinds.get(type)
   if (kind === undefined) return []
   if (kind !== 'call' && kind !== 'send')
@@ -56,21 +58,22 @@ const stepOf = ({ type, body }: Frame): readonly JournalStep[] => {
   return [{ kind, name: `${serviceName}/${handlerName}` }]
 }
 
-const hasFiredTimer = (frames: readonly Frame[]): boolean =>
-  frames.findLastIndex(({ type }) => type === entryTypes.get('Notification: Sleep')) >
+const findLastStepIndex = (frames: readonly Frame[]): number =>
   frames.findLastIndex(({ type }) => stepKinds.has(type))
+
+const hasTimerAfterLastStep = (frames: readonly Frame[]): boolean =>
+  frames.findLastIndex(({ type }) => type === entryTypes.get('Notification: Sleep')) >
+  findLastStepIndex(frames)
 
 const cancelSignal = 1
 
 /** The errors that arrive after a cancellation was handled are those of the calls that were canceled with it. */
-const hasFailure = (frames: readonly Frame[]): boolean => {
-  const lastStep = frames.findLastIndex(({ type }) => stepKinds.has(type))
-  const results = frames.map(({ type, body }) =>
+const hasFailureAfterLastStep = (frames: readonly Frame[]): boolean => {
+  const notifications = frames.map(({ type, body }) =>
     stepKinds.has(type) ? undefined : serviceMessages.notification.decode(body),
   )
-  const canceledAt = results.findLastIndex((result) => result?.signalId === cancelSignal)
-  return (
-    (canceledAt >= 0 ? canceledAt : results.findLastIndex((result) => result?.failure !== undefined)) >
-    lastStep
-  )
+  const lastCancellation = notifications.findLastIndex((one) => one?.signalId === cancelSignal)
+  const lastError = notifications.findLastIndex((one) => one?.failure !== undefined)
+  const lastFailure = lastCancellation >= 0 ? lastCancellation : lastError
+  return lastFailure > findLastStepIndex(frames)
 }

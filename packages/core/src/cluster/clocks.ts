@@ -24,28 +24,28 @@ export const wrongClocks = (
   const all = [...clocks].map(([node, clock]): Measured => ({
     ...clock,
     node,
-    limitMs: limitIn(settings.get(node)),
+    limitMs: readSkewLimitMs(settings.get(node)),
   }))
-  const [right] = all
+  const [reference] = all
     .map(({ minAheadMs }) => all.filter((other) => tolerates(other, minAheadMs)))
-    .map((group) => ({ group, usual: medianOf(group) }))
+    .map((group) => ({ group, median: medianOf(group) }))
     .toSorted(
       (a, b) =>
         b.group.length - a.group.length ||
-        Math.abs(middleOf(a.usual)) - Math.abs(middleOf(b.usual)) ||
-        middleOf(a.usual) - middleOf(b.usual),
+        Math.abs(middleOf(a.median)) - Math.abs(middleOf(b.median)) ||
+        middleOf(a.median) - middleOf(b.median),
     )
-  if (right === undefined) return []
-  const { group, usual } = right
+  if (reference === undefined) return []
+  const { group, median } = reference
   return all
-    .filter((own) => !group.includes(own))
-    .map((own) => {
-      const aheadMs = Math.round(middleOf(own) - middleOf(usual))
+    .filter((clock) => !group.includes(clock))
+    .map((clock) => {
+      const aheadMs = Math.round(middleOf(clock) - middleOf(median))
       return {
-        node: own.node,
+        node: clock.node,
         aheadMs,
-        errorMs: Math.ceil((widthOf(own) + widthOf(usual)) / 2),
-        limitMs: aheadMs < 0 ? own.limitMs : Math.min(...group.map(({ limitMs }) => limitMs)),
+        errorMs: Math.ceil((widthOf(clock) + widthOf(median)) / 2),
+        limitMs: aheadMs < 0 ? clock.limitMs : Math.min(...group.map(({ limitMs }) => limitMs)),
       }
     })
 }
@@ -78,5 +78,5 @@ const medianOf = (group: readonly NodeClock[]): NodeClock =>
 const defaultLimitMs = 1_000
 
 /** Before 1.7, Restate does not report its settings. */
-const limitIn = (settings: NodeSettings | undefined): number =>
+const readSkewLimitMs = (settings: NodeSettings | undefined): number =>
   restateDurationMs(settings?.['gossip-time-skew-threshold'] ?? '') || defaultLimitMs

@@ -19,13 +19,15 @@ export const findRecentCallers = (
 ): ReadonlyMap<string, readonly Use[]> => {
   const { handlers = [], openCallers = [] } = valueOf(snapshot, facts.outcomes) ?? {}
   const subscriptions = valueOf(snapshot, facts.subscriptions)
-  const existing = new Map<Use['kind'], ReadonlySet<string | null> | undefined>([
-    ['subscription', subscriptions && new Set(subscriptions.map(({ id }) => id))],
-    ['service', namesOf(valueOf(snapshot, facts.services))],
-  ])
-  const isCurrent = ({ kind, name, lastSeconds }: Use) =>
-    existing.get(kind)?.has(name) !== false &&
-    (kind === 'subscription' || (lastSeconds ?? Infinity) * 1_000 < windowMs)
+  const services = valueOf(snapshot, facts.services)
+  const subscriptionIds = subscriptions && new Set<string | null>(subscriptions.map(({ id }) => id))
+  const serviceNames = services && new Set<string | null>(services.map(({ name }) => name))
+  // If a list could not be read, its callers are assumed to exist.
+  const isCurrent = ({ kind, name, lastSeconds }: Use): boolean => {
+    if (kind === 'subscription') return subscriptionIds?.has(name) ?? true
+    const exists = kind !== 'service' || (serviceNames?.has(name) ?? true)
+    return exists && lastSeconds !== null && lastSeconds * 1_000 < windowMs
+  }
   const subscribed = (subscriptions ?? []).map(({ id, service, handler }) => ({
     service,
     handler,
@@ -33,21 +35,18 @@ export const findRecentCallers = (
   }))
   const byHandler = Map.groupBy([...handlers, ...openCallers, ...subscribed], handlerKey)
   return new Map(
-    [...byHandler].map(([target, own]) => [
+    [...byHandler].map(([target, entries]) => [
       target,
-      mergeCallers(own.flatMap(({ callers }): readonly Use[] => callers)).filter(isCurrent),
+      mergeCallers(entries.flatMap(({ callers }): readonly Use[] => callers)).filter(isCurrent),
     ]),
   )
 }
 
-const namesOf = (all: readonly { readonly name: string }[] | undefined): ReadonlySet<string> | undefined =>
-  all && new Set(all.map(({ name }) => name))
-
 /** One entry for each caller. The most recent one comes first. */
 export const mergeCallers = (uses: readonly Use[]): readonly Use[] =>
   [...Map.groupBy(uses, ({ kind, name }) => `${kind} ${name}`).values()]
-    .map((own) =>
-      own.reduce((sum, { count, lastSeconds }) => ({
+    .map((entries) =>
+      entries.reduce((sum, { count, lastSeconds }) => ({
         ...sum,
         count: sum.count + count,
         lastSeconds:
@@ -70,7 +69,9 @@ export const describeCallers = (uses: readonly Use[]): string => {
   return `${agree(uses.length, 'Caller', 'Callers')}: ${list(firstOf(callers, maxCallers))}.`
 }
 
-const describeActivity = ({ count, lastSeconds }: Use): string =>
-  lastSeconds === null
-    ? 'no recent event'
-    : `${counted(count, 'call')}, ${agree(count, '', 'the last ')}${elapsed(lastSeconds * 1_000)} ago`
+/** `75 calls, the last 1 s ago`. */
+const describeActivity = ({ count, lastSeconds }: Use): string => {
+  if (lastSeconds === null) return 'no recent event'
+  const ago = `${elapsed(lastSeconds * 1_000)} ago`
+  return `${counted(count, 'call')}, ${agree(count, ago, `the last ${ago}`)}`
+}

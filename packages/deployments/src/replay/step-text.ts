@@ -4,24 +4,28 @@ import type { JournalStep, ReplayAnswer, StepKind } from '@restate-preflight/cor
 /** `step 2 was a sleep, and is now the run "scan"`. */
 export const changedStepText = (
   recorded: JournalStep,
-  { index, now, fields }: Extract<ReplayAnswer, { readonly kind: 'differs' }>,
+  { index, now: replayed, fields }: Extract<ReplayAnswer, { readonly kind: 'differs' }>,
 ): string => {
   const was = `step ${index} was ${stepText(recorded)}`
-  if (now.kind === 'output') return `${was}, and now the handler returns or fails before it`
+  if (replayed.kind === 'output') return `${was}, and now the handler returns or fails before it`
   // Only the journal has the target of a call.
-  const isRenamed = !hasTarget(now) && now.name !== recorded.name
-  if (now.kind !== recorded.kind || isRenamed)
-    return `${was}, and is now ${stepText(hasTarget(now) ? { ...now, name: null } : now)}`
+  const replayedName = hasTarget(replayed) ? null : replayed.name
+  const isRenamed = !hasTarget(replayed) && replayedName !== recorded.name
+  if (replayed.kind !== recorded.kind || isRenamed)
+    return `${was}, and is now ${stepText({ ...replayed, name: replayedName })}`
   const parts = new Set(fields.map((field) => fieldNames[field] ?? field.replaceAll('_', ' ')))
-  return `step ${index}, ${stepText(recorded)}, now ${parts.size === 0 ? 'differs' : `differs in its ${list([...parts])}`}`
+  const difference = parts.size === 0 ? 'differs' : `differs in its ${list([...parts])}`
+  return `step ${index}, ${stepText(recorded)}, now ${difference}`
 }
 
+/** `a sleep`, `a call to Cart/add` or `the run "scan"`. */
 export const stepText = (step: JournalStep): string => {
   const { kind, name } = step
   if (name === null) return kindNames[kind]
   const short = name.length > maxNameLength ? `${name.slice(0, maxNameLength)}…` : name
   if (hasTarget(step)) return `${kindNames[kind]} to ${short}`
-  return kind === 'run' ? `the run "${short}"` : `${kindNames[kind].replace(/^an? /, 'the ')} "${short}"`
+  const noun = kind === 'run' ? 'run' : kindNames[kind].replace(/^(?:an?|the) /, '')
+  return `the ${noun} "${short}"`
 }
 
 const maxNameLength = 80

@@ -7,10 +7,12 @@ import type { ServiceRelease } from './release.ts'
 import { hasFailedBefore } from './verified-handler.ts'
 import type { VerifiedHandler } from './verify-report.ts'
 
-type Place = Pick<VerifiedHandler, 'service' | 'handler'>
+type HandlerId = Pick<VerifiedHandler, 'service' | 'handler'>
 
-export const listHandlerNames = (places: readonly Place[]): string => shortList(places.map(handlerKey))
+export const listHandlerNames = (handlers: readonly HandlerId[]): string =>
+  shortList(handlers.map(handlerKey))
 
+/** `Cart, revision 8, does worse than revision 7`. */
 export const describeRegression = (worse: readonly VerifiedHandler[], { since }: ServiceRelease): string => {
   const services = [...new Set(worse.map(({ service }) => service))]
   if (since !== undefined)
@@ -23,10 +25,12 @@ export const describeRegression = (worse: readonly VerifiedHandler[], { since }:
   )
 }
 
+/** `all calls to Cart/add fail`. */
 export const describeFailingCalls = (failing: readonly VerifiedHandler[]): string => {
-  const isAll = failing.every(({ after }) => after.failed === after.calls)
+  const amount = failing.every(({ after }) => after.failed === after.calls) ? 'all' : 'many'
   const verb = failing.some(({ after }) => after.errors !== 0) ? 'fail' : 'are late'
-  return `${isAll ? 'all' : 'many'} calls to ${listHandlerNames(failing)} ${verb}${failing.every(hasFailedBefore) ? ', and the previous revision failed too' : ''}`
+  const past = failing.every(hasFailedBefore) ? ', and the previous revision failed too' : ''
+  return `${amount} calls to ${listHandlerNames(failing)} ${verb}${past}`
 }
 
 /** The release and its baseline, as a sentence names them. */
@@ -35,9 +39,9 @@ export const nameReleaseAndBaseline = (
   handlers: readonly VerifiedHandler[] = [],
 ): { readonly subject: string; readonly earlier: string } => {
   const isOne = only !== undefined && others.length === 0
-  const callsOf = (name: string): number =>
+  const countCalls = (name: string): number =>
     handlers.reduce((sum, { service, after }) => sum + (service === name ? after.calls : 0), 0)
-  const busiestFirst = deployment.services.toSorted((a, b) => callsOf(b) - callsOf(a))
+  const busiestFirst = deployment.services.toSorted((a, b) => countCalls(b) - countCalls(a))
   const subject = isOne ? only.name : `the deployment of ${shortList(busiestFirst)}`
   if (since !== undefined) return { subject, earlier: `before ${formatUtcSecond(since)}` }
   return isOne
@@ -51,11 +55,12 @@ export const noteComparisonLimits = ({
   verdicts,
   snapshot,
 }: ReleaseEvidence): readonly string[] => {
-  const open = handlers.reduce(
+  const openCount = handlers.reduce(
     (sum, { result, after }) => sum + (result === 'undecided' ? (after.open ?? 0) : 0),
     0,
   )
-  const places = verdicts.flatMap((verdict, index) => {
+  const whereCallsWait = verdicts.flatMap((verdict, index) => {
+    // Both lists have the same order.
     const { result, error } = handlers[index] ?? {}
     const groups = verdict.groups.filter(
       (group) => verdict.results.get(group) === 'open' && group.position !== undefined,
@@ -64,10 +69,14 @@ export const noteComparisonLimits = ({
       ? `${handlerKey(verdict)}: ${describeCalls(groups, verdict, snapshot)}.`
       : []
   })
-  const first = handlers.filter(({ before, after }) => (before?.calls ?? 0) === 0 && after.calls > 0)
+  const withoutBaseline = handlers.filter(
+    ({ before, after }) => (before?.calls ?? 0) === 0 && after.calls > 0,
+  )
   return [
-    ...(open === 0 ? [] : [`${callsThat(open, 'are')} still open.`, ...places]),
-    ...(first.length === 0 ? [] : [`No earlier calls to compare with: ${listHandlerNames(first)}.`]),
+    ...(openCount === 0 ? [] : [`${callsThat(openCount, 'are')} still open.`, ...whereCallsWait]),
+    ...(withoutBaseline.length === 0
+      ? []
+      : [`No earlier calls to compare with: ${listHandlerNames(withoutBaseline)}.`]),
   ]
 }
 
@@ -78,22 +87,23 @@ export const noteUnseenHandlers = ({
   handlers,
 }: ReleaseEvidence): readonly string[] => {
   const seen = new Set(handlers.filter(({ result }) => result !== 'not-called').map(handlerKey))
-  const unseen = (isRetained: boolean): readonly string[] =>
-    (valueOf(snapshot, facts.services) ?? [])
-      .filter(({ name }) => deployment.services.includes(name))
-      .flatMap((service) =>
-        service.handlers
-          .filter(({ name }) => retainsCalls(service, name) === isRetained)
-          .map(({ name }) => `${service.name}/${name}`),
-      )
-      .filter((key) => !seen.has(key))
-  const [idle, unretained] = [unseen(true), unseen(false)]
-  const sample = noteSampling(snapshot)
+  const unseen = (valueOf(snapshot, facts.services) ?? [])
+    .filter(({ name }) => deployment.services.includes(name))
+    .flatMap((service) =>
+      service.handlers.map(({ name }) => ({
+        key: `${service.name}/${name}`,
+        isRetained: retainsCalls(service, name),
+      })),
+    )
+    .filter(({ key }) => !seen.has(key))
+  const idle = unseen.filter(({ isRetained }) => isRetained).map(({ key }) => key)
+  const unretained = unseen.filter(({ isRetained }) => !isRetained).map(({ key }) => key)
+  const samplingNotes = noteSampling(snapshot)
   return [
-    ...sample,
+    ...samplingNotes,
     ...(idle.length === 0
       ? []
-      : [`${sample.length === 0 ? 'Not called' : 'Not in the sample'}: ${idle.join(', ')}.`]),
+      : [`${samplingNotes.length === 0 ? 'Not called' : 'Not in the sample'}: ${idle.join(', ')}.`]),
     ...(unretained.length === 0
       ? []
       : [`Restate does not retain the ended calls of ${shortList(unretained)}. Set a journal retention.`]),

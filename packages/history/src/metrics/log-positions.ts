@@ -9,13 +9,13 @@ export interface LogReading {
 /** The highest LSN that a replica reports, by partition. */
 export const findHighestLsns = (
   snapshot: Snapshot | undefined,
-  of: 'lastAppliedLsn' | 'archivedLsn',
+  field: 'lastAppliedLsn' | 'archivedLsn',
 ): ReadonlyMap<number, number> => {
   const highest = new Map<number, number>()
   for (const view of snapshot === undefined ? [] : valuesOf(snapshot, facts.clusterState).values())
     for (const node of view.nodes)
       for (const replica of node.state === 'alive' ? node.partitions : []) {
-        const lsn = replica[of]
+        const lsn = replica[field]
         if (lsn !== null)
           highest.set(replica.partitionId, Math.max(Number(lsn), highest.get(replica.partitionId) ?? 0))
       }
@@ -25,7 +25,7 @@ export const findHighestLsns = (
 /** A cluster can have thousands of logs. Those that fill a disk are among the longest. */
 const maxLogs = 10
 
-/** Restate reports the size of logs neither in bytes nor with their last record, so they end with the last record that was applied. */
+/** Restate reports neither the size nor the end of a log. So its length is counted from the trim point to the last applied record. */
 export const longestLogs = (snapshot: Snapshot | undefined): readonly LogReading[] => {
   if (snapshot === undefined) return []
   const applied = findHighestLsns(snapshot, 'lastAppliedLsn')

@@ -11,7 +11,8 @@ export const restrictAccess = (token: string | null, hasClientCertificates: bool
   if (token !== null) return requireToken(token)
   return async (context, next) => {
     const { hostname } = new URL(context.req.url)
-    if (hasClientCertificates || isLoopback(hostname.replace(/^\[(.*)\]$/u, '$1'))) return next()
+    const hostWithoutBrackets = hostname.replace(/^\[(.*)\]$/u, '$1')
+    if (hasClientCertificates || isLoopback(hostWithoutBrackets)) return next()
     return context.text('Without a token, use the address 127.0.0.1 or localhost.\n', 403)
   }
 }
@@ -26,8 +27,8 @@ const requireToken = (token: string): MiddlewareHandler => {
     const [, given] = /^Bearer +(.+)$/i.exec(context.req.header('authorization') ?? '') ?? []
     if (given === undefined) return basic(context, next)
     // A header arrives as one character per byte, and clients send other characters than ASCII as UTF-8 or as Latin-1.
-    const readings = [given, Buffer.from(given, 'latin1').toString()]
-    const matches = await Promise.all(readings.map((reading) => timingSafeEqual(reading, token)))
+    const decodings = [given, Buffer.from(given, 'latin1').toString()]
+    const matches = await Promise.all(decodings.map((decoded) => timingSafeEqual(decoded, token)))
     return matches.includes(true) ? next() : basic(context, next)
   }
 }

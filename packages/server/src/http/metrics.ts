@@ -4,7 +4,7 @@ import { Gauge, Registry } from 'prom-client'
 import type { LiveCluster, LiveClusters } from '../live.ts'
 import type { SelfReport } from '../self-report.ts'
 
-/** The metrics of `check -o prometheus` for all clusters, and those of this process. */
+/** Creates the function that renders the metrics of `check -o prometheus` for all clusters, and those of this process. */
 export const createMetricsRenderer = async (
   live: LiveClusters,
   self: SelfReport,
@@ -24,7 +24,7 @@ export const createMetricsRenderer = async (
   }
 }
 
-/** One gauge for the less frequent schedules. With their whole reports, the rules for outages would page for medium findings. */
+/** Less frequent schedules, such as audits, get only one gauge. Metrics for their medium findings would trigger the alerting rules for outages. */
 const renderAuditResults = (clusters: readonly LiveCluster[]): Promise<string> => {
   const registry = new Registry()
   const passed = new Gauge({
@@ -33,16 +33,13 @@ const renderAuditResults = (clusters: readonly LiveCluster[]): Promise<string> =
     labelNames: ['cluster', 'profile'],
     registers: [registry],
   })
-  for (const { name: cluster, others, failedAt } of clusters) {
+  for (const { name: cluster, others: auditReports, failedAt } of clusters) {
     for (const profile of failedAt?.keys() ?? []) passed.set({ cluster, profile }, 0)
-    for (const {
-      run: { profile, endedAt },
-      gate,
-    } of others)
-      passed.set(
-        { cluster, profile },
-        Number(gate.passed && Date.parse(endedAt) >= (failedAt?.get(profile) ?? 0)),
-      )
+    for (const { run, gate } of auditReports) {
+      // A later run may have ended without a report.
+      const isLastRun = Date.parse(run.endedAt) >= (failedAt?.get(run.profile) ?? 0)
+      passed.set({ cluster, profile: run.profile }, gate.passed && isLastRun ? 1 : 0)
+    }
   }
   return registry.metrics()
 }

@@ -25,17 +25,17 @@ export const namesLeadToNodes = defineCheck({
     const wrong = names.filter((name) => nameLookup[name] !== owners.get(name))
     // If two nodes have the same name, the lookup can only lead to one of them.
     const shared = nodes.filter(({ name, id }) => owners.get(name) !== id).map(({ name }) => name)
-    const all = [...new Set([...wrong, ...shared])]
-    if (all.length === 0) return
-    const differences = all.map((name) => {
-      const held = nodes.filter((node) => node.name === name).map(({ id }) => nameOf(id))
-      return `${name} refers to ${nameOf(keyOf(nameLookup[name]))}, but is the name of ${list(held) || 'no node'}`
+    const affected = [...new Set([...wrong, ...shared])]
+    if (affected.length === 0) return
+    const differences = affected.map((name) => {
+      const nodesWithName = nodes.filter((node) => node.name === name).map(({ id }) => nameOf(id))
+      return `${name} refers to ${nameOf(keyOf(nameLookup[name]))}, but is the name of ${list(nodesWithName) || 'no node'}`
     })
-    const ids = nodes.filter(({ name }) => all.includes(name)).map(({ id }) => nodeKey(id))
+    const ids = nodes.filter(({ name }) => affected.includes(name)).map(({ id }) => nodeKey(id))
     report(
       'lookup-differs',
-      { names: all, differences },
-      { targets: [target, ...ids.map((id) => ({ kind: 'node' as const, id }))], magnitude: all.length },
+      { names: affected, differences },
+      { targets: [target, ...ids.map((id) => ({ kind: 'node' as const, id }))], magnitude: affected.length },
     )
   },
 })

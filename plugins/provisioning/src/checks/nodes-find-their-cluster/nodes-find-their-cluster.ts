@@ -83,7 +83,7 @@ export const nodesFindTheirCluster = defineCheck({
         `no node of the cluster "${cluster}" answers, so it is not known whether the cluster exists`,
       )
     if (state !== 'orphan') return
-    const [joined = 'another node'] = membersOf(cluster, available('idents'))
+    const [joined = 'another node'] = listNodesOfCluster(cluster, available('idents'))
     const address = nodes.find(({ key }) => key === joined)?.address ?? joined
     report('orphan', { node: target.id, cluster, joined, address, answer })
   },
@@ -91,7 +91,7 @@ export const nodesFindTheirCluster = defineCheck({
 
 const joinSeconds = 60
 
-const membersOf = (cluster: string, idents: ReadonlyMap<string, Ident>): readonly string[] =>
+const listNodesOfCluster = (cluster: string, idents: ReadonlyMap<string, Ident>): readonly string[] =>
   [...idents].flatMap(([node, { nodeId, clusterName }]) =>
     nodeId !== null && clusterName === cluster ? [node] : [],
   )
