@@ -15,7 +15,7 @@ interface Family {
 interface Sources {
   readonly familiesOf: (report: unknown) => readonly Family[]
   readonly selfReport: () => unknown
-  readonly metricsOf: (live: object, self: unknown) => Promise<() => Promise<string>>
+  readonly createMetricsRenderer: (live: object, self: unknown) => Promise<() => Promise<string>>
 }
 
 /** A real audit that has figures of the metadata store and of handlers. */
@@ -27,9 +27,9 @@ export const metricsPage = async (root: string): Promise<string> => {
   const load = (file: string): Promise<Sources> => import(pathToFileURL(join(root, 'packages', file)).href)
   const { familiesOf } = await load('reporters/src/metrics/families.ts')
   const { selfReport } = await load('server/src/self-report.ts')
-  const { metricsOf } = await load('server/src/http/metrics.ts')
+  const { createMetricsRenderer } = await load('server/src/http/metrics.ts')
   const families = familiesOf(JSON.parse(gunzipSync(readFileSync(join(root, audit))).toString()))
-  const scrape = await metricsOf({ all: () => [] }, selfReport())
+  const scrape = await createMetricsRenderer({ all: () => [] }, selfReport())
   const ofServe = (await scrape()).matchAll(/^# HELP restate_preflight_(\w+) (.+)$/gmu)
   return referencePage(
     { title: 'Metrics', from: 'packages/reporters/src/metrics/families.ts' },
