@@ -3,15 +3,17 @@ import type { AdminClient } from './admin-client.ts'
 import { readRegistryViews } from './registry-views.ts'
 
 /** `answer` gives the number of deployments that a connection sees, or throws. */
-const read = async (answer: (connection: number) => number) => {
+const read = async (answer: (connection: number, elapsedMs: number) => number) => {
   let connection = 0
+  let elapsedMs = 0
   const queryOnNewConnection = async () => {
-    const deployments = answer(connection++)
+    const deployments = answer(connection++, elapsedMs)
     return [{ deployments, ...(deployments > 0 && { newest: `dp_${deployments}` }) }]
   }
   const views = await readRegistryViews(
     { queryOnNewConnection } as unknown as AdminClient,
     AbortSignal.any([]),
+    async (ms) => void (elapsedMs += ms),
   )
   return views.map(({ deployments }) => deployments).sort()
 }
@@ -29,6 +31,12 @@ it.each<readonly [string, (connection: number) => number, readonly number[]]>([
   ['a server with deployments that the first connections miss', (index) => Number(index % 7 === 6), [0, 1]],
 ])('sees %s', async (_, answer, expected) => {
   expect(await read(answer)).toEqual(expected)
+})
+
+it.each([100, 2_000, 10_000])('sees one registry if a node learns of a change %i ms later', async (lagMs) => {
+  const seen = (before: number, after: number) =>
+    read((index, elapsedMs) => (index % 2 === 0 || elapsedMs >= lagMs ? after : before))
+  expect([await seen(3, 4), await seen(0, 1), await seen(4, 3)]).toEqual([[4], [1], [3]])
 })
 
 it('sees one registry while registrations go on', async () => {

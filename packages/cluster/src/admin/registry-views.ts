@@ -1,26 +1,35 @@
 /** A load balancer can send each connection to another server. The servers of one cluster all have the same deployments. */
+import { setTimeout as delay } from 'node:timers/promises'
 import type { RegistryView } from '@restate-preflight/core/model'
 import type { AdminClient } from './admin-client.ts'
 
-/** The numbers of new connections. Of three separate servers, often two have no deployment, so an empty registry is read more often. */
-const [firstRound, secondRound] = [4, 10]
+/** Of three separate servers, often two have no deployment, so an empty registry is read more often. */
+const connectionCounts = { first: 4, ifEmpty: 10, recheck: 20 } as const
+
+/** A node usually learns of a change within a second. At the latest, it asks the metadata store, by default every 10 s. */
+const recheckPausesMs = [250, 1_000, 3_000, 7_000]
 
 /**
- * What new connections see. It has several entries only if two rounds have both seen two of them, so a registration leaves one entry.
+ * What new connections see. It has several entries only if two of them have lasted longer than a cluster needs to spread a registration.
  * @throws PreflightError if no connection gets an answer.
  */
 export const readRegistryViews = async (
   client: AdminClient,
   signal: AbortSignal,
+  // After the signal has fired, the next read fails with the reason.
+  pause = (ms: number): Promise<void> => delay(ms, undefined, { signal }).catch(() => undefined),
 ): Promise<readonly RegistryView[]> => {
-  const look = (connections: number) => readViews(client, connections, signal)
-  let earlier = await look(firstRound)
-  if (earlier.length === 1 && earlier[0]?.deployments !== 0) return earlier
-  if (earlier.length === 1) earlier = await look(secondRound)
-  if (earlier.length === 1) return earlier
-  const later = await look(secondRound)
-  const lasting = later.filter((view) => earlier.some((one) => keyOf(one) === keyOf(view)))
-  return lasting.length > 1 ? later : later.slice(0, 1)
+  let views = await readViews(client, connectionCounts.first, signal)
+  if (views.length === 1 && views[0]?.deployments === 0)
+    views = await readViews(client, connectionCounts.ifEmpty, signal)
+  if (views.length === 1) return views
+  const firstKeys = new Set(views.map(keyOf))
+  for (const pauseMs of recheckPausesMs) {
+    await pause(pauseMs)
+    views = await readViews(client, connectionCounts.recheck, signal)
+    if (views.filter((view) => firstKeys.has(keyOf(view))).length < 2) return views.slice(0, 1)
+  }
+  return views
 }
 
 /** The most frequent view comes first. */

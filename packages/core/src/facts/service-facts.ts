@@ -94,7 +94,7 @@ export const serviceFacts = {
     'admin.registry-views',
     'the deployments that new connections see; empty unless the URL of the Admin API is given (POST /query)',
     sizeOf,
-    [{ per: 'run', rpcs: 24, bytes: estimateBytes(100), calls: ['POST /query'], isRare: true }],
+    [{ per: 'run', rpcs: 94, bytes: estimateBytes(100), calls: ['POST /query'], isRare: true }],
   ),
   services,
   subscriptions: adminFact<readonly Subscription[]>(
