@@ -34,7 +34,7 @@ const record = async (
 }
 
 it('reports what a restore has lost, whichever runs came in between', async () => {
-  await using cluster = await startCluster({ driver: 'processes' })
+  await using cluster = await startCluster({ nodes: 3 })
   const [n1, n2, n3] = [cluster.node('n1'), cluster.node('n2'), cluster.node('n3')]
   const nodes = [n1, n2, n3]
   const findRestore = async (history: string, hoursAhead = 0): Promise<string> => {
@@ -48,7 +48,10 @@ it('reports what a restore has lost, whichever runs came in between', async () =
   for (const node of nodes) await execa('cp', ['-a', node.dataDir, fixture(`backup-${node.name}`)])
   await Promise.all(nodes.map((node) => node.resume()))
   await cluster.waitUntilServing({ settled: false })
-  await using mail = await serveServices([service({ name: 'Mail', handlers: { send: async () => 'sent' } })])
+  await using mail = await serveServices(
+    [service({ name: 'Mail', handlers: { send: async () => 'sent' } })],
+    cluster,
+  )
   await developerAt(n1).register(mail)
   for (const history of ['one-by-one.db', 'selection.db']) expect(await findRestore(history)).toBe('none')
 
@@ -71,7 +74,7 @@ it('reports what a restore has lost, whichever runs came in between', async () =
 })
 
 it('alerts about five restarts within an hour, but not about ten in a day', async () => {
-  await using cluster = await startCluster({ driver: 'processes', nodes: 1 })
+  await using cluster = await startCluster({ nodes: 1 })
   const node = cluster.node('n1')
   const selection = ['health/nodes-stay-up']
   await cluster.provision({ partitions: 1 })
@@ -121,7 +124,7 @@ it('alerts about five restarts within an hour, but not about ten in a day', asyn
 })
 
 it('has a low finding if the only node keeps becoming unreachable', async () => {
-  await using cluster = await startCluster({ driver: 'processes', nodes: 1 })
+  await using cluster = await startCluster({ nodes: 1 })
   const node = cluster.node('n1')
   const check = (...flags: readonly string[]) =>
     record(node.address, 'frozen.db', [

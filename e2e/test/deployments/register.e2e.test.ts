@@ -38,7 +38,7 @@ beforeAll(async () => {
   const keyFile = fixture('request-identity.pem')
   await writeFile(keyFile, identity.privateKey.export({ type: 'pkcs8', format: 'pem' }))
   const env = { RESTATE_REQUEST_IDENTITY_PRIVATE_KEY_PEM_FILE: keyFile }
-  const cluster = resources.use(await startCluster({ driver: 'processes', nodes: 1, env }))
+  const cluster = resources.use(await startCluster({ nodes: 1, env }))
   await cluster.provision({ partitions: 2 })
   await cluster.waitUntilServing({ settled: false })
   node = cluster.node('n1')
@@ -65,7 +65,7 @@ const ask = async (...args: readonly string[]): Promise<Answer> => {
 }
 
 const serve = async (...services: Parameters<typeof serveServices>[0]) =>
-  resources.use(await serveServices(services))
+  resources.use(await serveServices(services, node))
 
 /** Nodes learn of a registration a moment later. */
 const soon = <T>(action: () => Promise<T>): Promise<T> =>
@@ -184,8 +184,10 @@ it('refuses a new header for a known address, until its advice is followed', asy
     services: [service({ name: 'Tax', handlers: { nothing } })],
     logger: () => undefined,
   })
-  await using endpoint = await serveEndpoint((request, response) =>
-    request.headers['x-key'] === key ? code(request, response) : void response.writeHead(401).end(),
+  await using endpoint = await serveEndpoint(
+    (request, response) =>
+      request.headers['x-key'] === key ? code(request, response) : void response.writeHead(401).end(),
+    node,
   )
   expect(await ask(endpoint.uri)).toMatchObject({ because: 'the endpoint denies Restate access' })
   await developer.register(endpoint, { additional_headers: { 'x-key': key } })
@@ -220,7 +222,7 @@ it.each(['', '/v8'])(
         logger: () => undefined,
       })
     let code = version()
-    await using endpoint = await serveEndpoint((request, response) => code(request, response))
+    await using endpoint = await serveEndpoint((request, response) => code(request, response), node)
     const uri = `${endpoint.uri}${path}`
     await developer.register({ uri })
     const registered = await developer.sql('SELECT id FROM sys_deployment ORDER BY id')
@@ -243,7 +245,7 @@ it('does not verify a release whose registration was ignored', async () => {
     })
   const [before, after] = [version(), version({ refund: nothing })]
   let next = () => before
-  await using endpoint = await serveEndpoint((request, response) => next()(request, response))
+  await using endpoint = await serveEndpoint((request, response) => next()(request, response), node)
   const verify = async () => {
     await soon(() => developer.call('Till/nothing'))
     const flags = ['--min-calls', '1', '--for', '5s', '--admin-url', node.adminUrl, '-o', 'json']

@@ -28,7 +28,7 @@ beforeAll(async () => {
   const keyFile = join(cwd, 'identity.pem')
   await writeFile(keyFile, generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }))
   const env = { RESTATE_WORKER__INVOKER__REQUEST_IDENTITY_PRIVATE_KEY_PEM_FILE: keyFile }
-  cluster = resources.use(await startCluster({ driver: 'processes', nodes: [{ env }] }))
+  cluster = resources.use(await startCluster({ nodes: [{ env }] }))
   await cluster.provision({ partitions: 2 })
   await cluster.waitUntilServing({ settled: false })
   developer = developerAt(cluster.node('n1'))
@@ -52,7 +52,7 @@ const serve = async (name: string, metadata: Record<string, string>, keys = iden
     logger: () => undefined,
     ...(keys.length > 0 && { identityKeys: keys }),
   })
-  return resources.use(await serveEndpoint(handler))
+  return resources.use(await serveEndpoint(handler, cluster))
 }
 
 const run = async (...args: readonly string[]): Promise<string> => {

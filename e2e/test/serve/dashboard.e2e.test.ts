@@ -69,16 +69,16 @@ describe.skipIf(skip)(
 
     beforeAll(async () => {
       if (browser.skip !== undefined) return
-      const cluster = running.use(await startCluster({ driver: 'processes', nodes: 1 }))
+      const cluster = running.use(await startCluster({ nodes: 1 }))
       await cluster.provision({ partitions: 2 })
       await cluster.waitUntilServing({ settled: false })
       ;({ adminUrl } = cluster.node('n1'))
       const developer = developerAt(cluster.node('n1'))
       {
-        await using dead = await serveServices([...idle, broken].map(working))
+        await using dead = await serveServices([...idle, broken].map(working), cluster)
         await developer.register(dead)
       }
-      await developer.register(running.use(await serveServices([...called.map(working), failing])))
+      await developer.register(running.use(await serveServices([...called.map(working), failing], cluster)))
       for (let count = 0; count < 37; count++) await developer.send(`${broken}/run`)
       for (const name of [...called, ...called]) await developer.call(`${name}/run`)
 

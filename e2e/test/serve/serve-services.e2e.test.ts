@@ -2,7 +2,13 @@
 import { writeFile } from 'node:fs/promises'
 import { DatabaseSync } from 'node:sqlite'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type Developer, developerAt, serveServices, startCluster } from '@restate-preflight/local-cluster'
+import {
+  type Developer,
+  developerAt,
+  type LocalNode,
+  serveServices,
+  startCluster,
+} from '@restate-preflight/local-cluster'
 import { startReceiver } from '@restate-preflight/local-cluster/harness'
 import { service } from '@restatedev/restate-sdk'
 import axe from 'axe-core'
@@ -58,7 +64,7 @@ describe.skipIf(browser.skip !== undefined)(
     let url: string
     let page: Page
     let release: string
-    let node: { kill(): Promise<unknown>; start(): Promise<unknown> }
+    let node: LocalNode
     /** The incident of the second failure, and what its page has shown when that ended. */
     let relapse: { readonly link: string; readonly times: string }
 
@@ -66,12 +72,12 @@ describe.skipIf(browser.skip !== undefined)(
       if (browser.skip !== undefined) return
       const webhook = running.use(await startReceiver<Alert>())
       ;({ alerts } = webhook)
-      const cluster = running.use(await startCluster({ driver: 'processes', nodes: 1 }))
+      const cluster = running.use(await startCluster({ nodes: 1 }))
       await cluster.provision({ partitions: 2 })
       await cluster.waitUntilServing({ settled: false })
       node = cluster.node('n1')
       developer = developerAt(cluster.node('n1'))
-      await developer.register(running.use(await serveServices([cart(new Set()), stock])))
+      await developer.register(running.use(await serveServices([cart(new Set()), stock], node)))
       running.use(keepCalling(developer))
       const settings = {
         clusters: {
@@ -131,7 +137,7 @@ describe.skipIf(browser.skip !== undefined)(
     })
 
     it('alerts about the one handler, and shows its outage after the registration', async () => {
-      release = await developer.register(running.use(await serveServices([cart(broken)])))
+      release = await developer.register(running.use(await serveServices([cart(broken)], node)))
       const opened = { change: 'opened', severity: 'critical', answer: expect.stringContaining('Cart/add') }
       await expect.poll(lastAlerts, soon).toMatchObject([opened, opened])
       await laneOf('Cart').locator('.chip.bad').waitFor()

@@ -2,7 +2,7 @@
  * Like a pod, a node has two containers: its server, and an idle one that keeps its address. So the ports of a stopped server refuse
  * connections, as they do with the processes driver.
  */
-import { userInfo } from 'node:os'
+import { tmpdir, userInfo } from 'node:os'
 import { GenericContainer, PullPolicy, type WaitStrategy } from 'testcontainers'
 import { CLUSTER_LABEL, type Workspace } from '../workspace.ts'
 import { mountsForNode } from './mount-node.ts'
@@ -38,13 +38,19 @@ export const startMachine = async ({ network, ip, ...options }: MachineOptions):
   return container.getId()
 }
 
-/** Starts a server, and returns the ID of its container. Its data is in the workspace, and belongs to the user who runs the test. */
+/**
+ * Starts a server, and returns the ID of its container. Its data is in the workspace, and belongs to the user who runs the test. It can read
+ * the temporary files that its settings name, such as a key.
+ */
 export const startServer = async ({ machine, env, flags, ...options }: ServerOptions): Promise<string> => {
   const { directory } = options.workspace
   const { uid, gid } = userInfo()
   const container = await new OwnContainer(options)
     .withNetworkMode(`container:${machine}`)
-    .withBindMounts([{ source: directory, target: directory, mode: 'rw' }])
+    .withBindMounts([
+      { source: tmpdir(), target: tmpdir(), mode: 'ro' },
+      { source: directory, target: directory, mode: 'rw' },
+    ])
     .withUser(`${uid}:${gid}`)
     .withEnvironment({ ...env })
     .withCommand([...flags])
