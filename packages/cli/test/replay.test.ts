@@ -15,6 +15,14 @@ describe('a recorded scenario', () => {
     await expect(text).toMatchFileSnapshot(`./recorded/${scenario}.expected.json`)
   })
 
+  it('asks about no restart of the nodes that --single-address has skipped', async () => {
+    const { cluster } = await judge(recordingOf('containers-isolated-asked-alone'))
+    expect(cluster.lifecycle.nextSteps.map(({ text }) => text)).toEqual([
+      'To check the other metadata servers too, remove --single-address.',
+      'Do not provision again. That would create a second cluster.',
+    ])
+  })
+
   it.each(scenarios)('%s has the same result regardless of the order of its nodes', async (scenario) => {
     const recording = recordingOf(scenario)
     const plugins = await Promise.all(Object.values(builtinPlugins).map((load) => load()))

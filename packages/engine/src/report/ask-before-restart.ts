@@ -4,7 +4,7 @@
  */
 
 import { type Action, facts, nodeNames, preflight, type Snapshot, valueOf } from '@restate-preflight/core'
-import { errorKind, factOf, lifecycleOf, toAction } from '@restate-preflight/core/host'
+import { errorKind, factOf, isSkipped, lifecycleOf, toAction } from '@restate-preflight/core/host'
 import type { RestartAnswer } from './judge-restarts.ts'
 import { lacksQuorum } from './restart-evidence.ts'
 
@@ -35,12 +35,17 @@ export const askBeforeRestart = (
 export const listNodesToRestart = (snapshot: Snapshot): readonly string[] => {
   const { nodes } = lifecycleOf(snapshot)
   return [...nodes].flatMap(([key, { state }]) =>
-    ['hung', 'orphan', 'unreachable'].includes(state) ? key : [],
+    ['hung', 'orphan', 'unreachable'].includes(state) && !wasSkipped(key, snapshot) ? key : [],
   )
 }
 
 const isRegistered = (node: string, { nodes }: Snapshot): boolean =>
   nodes.some(({ key, registered }) => registered && key === node)
+
+const wasSkipped = (node: string, snapshot: Snapshot): boolean => {
+  const ident = factOf(snapshot, facts.ident, node)
+  return ident.status === 'unavailable' && isSkipped(ident.error)
+}
 
 const refusesConnections = (node: string, snapshot: Snapshot): boolean => {
   const ident = factOf(snapshot, facts.ident, node)
