@@ -10,7 +10,7 @@ const strace = program('strace', 'strace')
 export const whyNoSlowDisk =
   strace.skip ?? (process.getuid?.() === 0 ? undefined : 'only root can slow down a disk')
 
-/** Delays each fsync of a node that runs as a process, until the result is disposed. */
+/** Delays each fsync of a node, until the result is disposed. */
 export const slowDisk = ({ pid }: LocalNode, ms: number): Promise<RunningProgram> =>
   startProgram(strace, () => [
     '-f',

@@ -152,7 +152,7 @@ it.each(versionsOfRun())(
 )
 
 it('prints all of 10,000 IDs, or nothing', async () => {
-  const { developer, deploy, ask, until, running } = await startOwnServer()
+  const { developer, deploy, ask, until, node } = await startOwnServer()
   const fill = async (context: Context): Promise<string[]> => {
     const client = context.serviceSendClient<{ later: typeof never }>({ name: 'Mail' })
     const ids: string[] = []
@@ -174,7 +174,7 @@ it('prints all of 10,000 IDs, or nothing', async () => {
       stderr: expect.stringContaining('Did you mean "Mail/later"?'),
     })
   expect(await ask('calls', "x' OR 'a'='a", '--ids')).toMatchObject({ exitCode: 2, stdout: '' })
-  await running.disposeAsync()
+  await node.kill()
   expect(await ask('calls', '--ids')).toMatchObject({
     exitCode: 3,
     stdout: '',

@@ -146,7 +146,7 @@ export interface LocalNode {
   readonly ingressUrl: string
   /** The IP address at which the node reaches this machine. Services of a test listen there. */
   readonly hostAddress: string
-  /** The process ID of the running server (processes driver). */
+  /** The process ID of the running server on this machine. */
   readonly pid: number | undefined
   /** The container of the last start (containers driver). */
   readonly containerId: string | undefined

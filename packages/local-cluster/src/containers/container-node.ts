@@ -35,13 +35,13 @@ export class ContainerNode implements DriverNode {
   readonly adminUrl: string
   readonly ingressUrl: string
   readonly hostAddress: string
-  readonly pid = undefined
   readonly dataDir: string
   readonly deferred: boolean
   readonly #parts: ContainerNodeParts
   /** A container for each start of the server. */
   readonly #servers: Container[] = []
   #machine: string | undefined
+  #pid = 0
   #version: RunnableVersion
   #env: StartOptions['env']
   #starting: Promise<void> = Promise.resolve()
@@ -64,6 +64,10 @@ export class ContainerNode implements DriverNode {
 
   get version(): RunnableVersion {
     return this.#version
+  }
+
+  get pid(): number | undefined {
+    return this.running ? this.#pid : undefined
   }
 
   get containerId(): string | undefined {
@@ -120,11 +124,11 @@ export class ContainerNode implements DriverNode {
   }
 
   async isolate(): Promise<void> {
-    await cutOffPeers(await this.#pid(), this.hostAddress)
+    await cutOffPeers(this.#runningPid(), this.hostAddress)
   }
 
   async rejoin(): Promise<void> {
-    await readmitPeers(await this.#pid())
+    await readmitPeers(this.#runningPid())
   }
 
   async logs(): Promise<string> {
@@ -151,6 +155,7 @@ export class ContainerNode implements DriverNode {
     })
     const server = docker.getContainer(id)
     this.#servers.push(server)
+    this.#pid = (await server.inspect()).State.Pid
     this.#paused = false
     this.#watch(server)
   }
@@ -170,8 +175,9 @@ export class ContainerNode implements DriverNode {
     return server
   }
 
-  async #pid(): Promise<number> {
-    return (await this.#running().inspect()).State.Pid
+  #runningPid(): number {
+    if (this.pid === undefined) throw new Error(`node ${this.name} is not running`)
+    return this.pid
   }
 
   async #end(signal: 'SIGKILL' | 'SIGTERM', timeoutMs: number): Promise<void> {
