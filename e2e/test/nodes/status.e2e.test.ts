@@ -111,7 +111,8 @@ describe('a cluster of three nodes and 24 partitions', () => {
     const report = affordable('of a healthy cluster', await whileAtRest(cluster, audit))
     const { run, verdict, checks } = report
     const notRun = checks.filter(({ outcome }) => !['pass', 'finding'].includes(outcome)).map(({ id }) => id)
-    // This cluster uses neither TLS nor Kubernetes, has no memory limit, no history, no restarts and no subscriptions, and is younger than an hour. The machine may be slow.
+    // This cluster uses neither TLS nor Kubernetes, has no memory limit, no history, no restarts and no subscriptions, and is younger than an hour.
+    // It is read through a node. The machine may be slow.
     expect({ verdict, found: problems(report), notRun }).toEqual({
       verdict: 'ok',
       found: [],
@@ -127,6 +128,7 @@ describe('a cluster of three nodes and 24 partitions', () => {
         'health/nodes-stay-up',
         'health/pods-run',
         'health/pods-spread',
+        'services/one-registry',
         'services/operator-ready',
         'services/subscriptions-deliver',
         'services/subscriptions-unique',
