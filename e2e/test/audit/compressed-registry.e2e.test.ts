@@ -39,9 +39,7 @@ const expectExit = async (expected: number, line: string): Promise<string> => {
 const readStored = async () => (await cluster.getMetadata(key)) ?? expect.unreachable()
 
 const release = async (name: string, node: string): Promise<void> => {
-  const endpoint = resources.use(
-    await serveServices([service({ name, handlers: { run: async () => 1 } })], cluster),
-  )
+  const endpoint = resources.use(await serveServices([service({ name, handlers: { run: async () => 1 } })]))
   await expectExit(0, `can-i register ${endpoint.uri}`)
   await developerAt(cluster.node(node)).register(endpoint, { additional_headers: { 'x-key': token } })
   for (const one of cluster.nodes) await vi.waitFor(() => developerAt(one).call(`${name}/run`), eventually)
@@ -51,7 +49,7 @@ const audit = 'check audit --record --history history.db'
 
 beforeAll(async () => {
   folder = resources.use(await mkdtempDisposable(join(tmpdir(), 'preflight-registry-'))).path
-  cluster = resources.use(await startCluster({ env: patientGossip }))
+  cluster = resources.use(await startCluster({ driver: 'processes', env: patientGossip }))
   await cluster.provision({ partitions: 2, partitionReplication: 3 })
   await cluster.waitUntilServing()
   await release('First', 'n1')

@@ -9,7 +9,7 @@ import { slowDisk, untilWritesTake, whyNoSlowDisk as skip } from '../../src/slow
 it.skipIf(skip)(
   `a slow disk keeps the other nodes running after the calls have ended${skip === undefined ? '' : ` (skipped: ${skip})`}`,
   async () => {
-    await using cluster = await startCluster({ driver: 'processes', nodes: 3 })
+    await using cluster = await startCluster({ nodes: 3 })
     await cluster.provision({ partitions: 2 })
     await cluster.waitUntilServing()
     await using counter = await counterIn(cluster)

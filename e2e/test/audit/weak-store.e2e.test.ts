@@ -79,7 +79,9 @@ describe.skipIf(skip)(
 
     beforeAll(async () => {
       if (browser.skip !== undefined) return
-      cluster = running.use(await startCluster({ nodes: [{}, {}, limited('2MiB')], clusterName: 'shop' }))
+      cluster = running.use(
+        await startCluster({ driver: 'processes', nodes: [{}, {}, limited('2MiB')], clusterName: 'shop' }),
+      )
       await cluster.provision({ partitions: 2 })
       await cluster.waitUntilServing({ settled: false })
       const counter = running.use(await counterIn(cluster))
