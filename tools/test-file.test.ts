@@ -38,10 +38,11 @@ it.for([
 })
 
 it.for([
-  ['no stage', '// @module-tag slow\n'],
-  ['an unknown stage', '// @module-tag quickly\n'],
-  ['two stages', '// @module-tag quick\n// @module-tag depth\n'],
-] as const)('fails the end-to-end stages if a file has %s', async ([, text]) => {
+  ['no stage', ['slow']],
+  ['an unknown stage', ['quickly']],
+  ['two stages', ['quick', 'depth']],
+] as const)('fails the end-to-end stages if a file has %s', async ([, tags]) => {
+  const text = tags.map((tag) => `// @module-tag ${tag}\n`).join('')
   await using clone = await mkdtempDisposable(join(tmpdir(), 'preflight-stages-'))
   for (const path of ['e2e/test', 'e2e/vitest.config.ts'])
     cpSync(join(root, path), join(clone.path, path), { recursive: true })

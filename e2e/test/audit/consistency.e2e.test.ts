@@ -32,6 +32,7 @@ describe.skipIf(lacksServer('1.6.2'))('the consistency checks on a real cluster'
 
   beforeAll(async () => {
     cluster = await startCluster({
+      driver: 'processes',
       // A 1.6 server cannot run partitions that 1.8 has led.
       version: '1.7.12',
       nodes: [

@@ -20,7 +20,7 @@ const nothing = async (): Promise<void> => undefined
 
 it('names a clock that was ahead, and frees the keys behind its calls', async ({ skip }) => {
   skip(whyNoServerClock() !== null, `The clock of a server cannot be shifted: ${whyNoServerClock()}`)
-  const { deploy, developer, until, judged, node, ingressUrl } = await startOwnServer({ driver: 'processes' })
+  const { deploy, developer, until, judged, node, ingressUrl } = await startOwnServer()
   const gate = Promise.withResolvers<void>()
   const hold = (context: ObjectContext) => context.run(() => gate.promise)
   await deploy(object({ name: 'Cart', handlers: { add: nothing, hold } }))
