@@ -40,7 +40,7 @@ export const unwrap = ({ stdout, stderr }: Outcome): string => `${stdout} ${stde
 export const startPayments = async (cluster: LocalCluster) => {
   let charged = 0
   const handlers = { charge: async () => ++charged }
-  const served = await serveServices([service({ name: 'Payment', handlers })])
+  const served = await serveServices([service({ name: 'Payment', handlers })], cluster)
   await developerAt(cluster.node('n1')).register(served)
   const pay = async ({ ingressUrl }: LocalNode, order: number): Promise<boolean> => {
     const headers = { 'idempotency-key': `order-${order}` }

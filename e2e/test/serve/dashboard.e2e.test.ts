@@ -51,6 +51,7 @@ describe.skipIf(skip)(
     let workers: readonly string[]
     let page: Page
     let adminUrl: string
+    let hostAddress: string
     let query: (sql: string) => Promise<readonly string[]>
 
     const startWorker = (port: number): string => {
@@ -72,7 +73,7 @@ describe.skipIf(skip)(
       const cluster = running.use(await startCluster({ nodes: 1 }))
       await cluster.provision({ partitions: 2 })
       await cluster.waitUntilServing({ settled: false })
-      ;({ adminUrl } = cluster.node('n1'))
+      ;({ adminUrl, hostAddress } = cluster.node('n1'))
       const developer = developerAt(cluster.node('n1'))
       {
         await using dead = await serveServices([...idle, broken].map(working), cluster)
@@ -142,7 +143,9 @@ describe.skipIf(skip)(
       await page.locator('tr.outage a').click()
       await page.locator('#plots canvas').nth(2).waitFor()
       expect(await figuresOf('run')).toEqual(['37', '100%', '37'])
-      expect(await page.locator('.hero').innerText()).toMatch(/revision 2\s+http:\/\/127\.0\.0\.1:/u)
+      expect(await page.locator('.hero').innerText()).toMatch(
+        new RegExp(`revision 2\\s+http://${RegExp.escape(hostAddress)}:`, 'u'),
+      )
       expect(await page.locator('.chart').first().getAttribute('data-axis')).toContain('revision 2')
       expect(await page.locator('#errors pre').first().innerText()).toContain(hostile)
       expect(await page.locator('#errors a').first().getAttribute('href')).toContain(
