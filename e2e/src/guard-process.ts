@@ -117,15 +117,16 @@ export const guardAccess = (namespace: string): readonly object[] => {
 
 const secretPath = '/validate/secret'
 
+/** The `rules` of a webhook for the requests that can stop a pod. */
+export const guardedRequests: readonly object[] = [
+  { apiGroups: [''], operations: ['DELETE'], resources: ['pods'] },
+  { apiGroups: [''], operations: ['CREATE'], resources: ['pods/eviction'] },
+  { apiGroups: ['apps'], operations: ['UPDATE'], resources: ['statefulsets', 'statefulsets/scale'] },
+].map((rule) => ({ ...rule, apiVersions: ['v1'] }))
+
 /** Sends requests about the pod restate-0 to the second port, and all others to the first, so that both processes must agree. */
 export const guardWebhooks = (ports: readonly number[], authority: string): object => {
   const isFirstPod = 'has(request.name) && request.name == "restate-0"'
-  const rule = (group: string, operation: string, ...resources: readonly string[]) => ({
-    apiGroups: [group],
-    apiVersions: ['v1'],
-    operations: [operation],
-    resources,
-  })
   return {
     apiVersion: 'admissionregistration.k8s.io/v1',
     kind: 'ValidatingWebhookConfiguration',
@@ -139,11 +140,7 @@ export const guardWebhooks = (ports: readonly number[], authority: string): obje
       failurePolicy: 'Fail',
       clientConfig: { url: `https://127.0.0.1:${port}${secretPath}`, caBundle: btoa(authority) },
       matchConditions: [{ name: 'share', expression: `(${isFirstPod}) == ${index === 1}` }],
-      rules: [
-        rule('', 'DELETE', 'pods'),
-        rule('', 'CREATE', 'pods/eviction'),
-        rule('apps', 'UPDATE', 'statefulsets', 'statefulsets/scale'),
-      ],
+      rules: guardedRequests,
     })),
   }
 }

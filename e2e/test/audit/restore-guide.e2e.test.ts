@@ -36,7 +36,7 @@ it('an audit shows what a restore has lost, and passes after the steps of the gu
   }
   const whileStopped = async (copy: (volume: string, backup: string) => Promise<unknown>) => {
     await Promise.all(cluster.nodes.map((node) => node.kill()))
-    for (const { name, dataDir } of cluster.nodes) await copy(dataDir, fixture(`backup-of-${name}`))
+    for (const { name, dataDir } of cluster.nodes) await copy(dataDir, fixture(`guide-backup-of-${name}`))
     await Promise.all(cluster.nodes.map((node) => node.start()))
     await cluster.waitUntilServing()
   }

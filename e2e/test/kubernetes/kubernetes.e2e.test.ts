@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { parse } from 'yaml'
 import { repository } from '../../src/action-runner.ts'
 import { noHelm, render } from '../../src/chart.ts'
+import { guardedRequests } from '../../src/guard-process.ts'
 import { noKubernetes, startKubernetes, type Kubernetes } from '../../src/kubernetes.ts'
 import { fixture, preflight } from '../../src/preflight.ts'
 import { operated } from './restate-operator.ts'
@@ -163,6 +164,14 @@ describe.skipIf(noKubernetes !== undefined)('the API server of Kubernetes', () =
         await run(`kubectl patch pod ${pod} --subresource status -p '${JSON.stringify({ status })}'`)
       await kubernetes.run(`kubectl label namespace ${shop} pod-security.kubernetes.io/warn=restricted`)
       notes = await helm('guard.enabled=true')
+      // What a guard leaves behind once it has run. Before that, the webhook blocks nothing.
+      const patch = JSON.stringify([
+        { op: 'add', path: '/webhooks/0/rules', value: guardedRequests },
+        { op: 'add', path: '/webhooks/0/clientConfig/service/path', value: '/validate/secret' },
+      ])
+      await run(
+        `kubectl patch validatingwebhookconfiguration restate-preflight.${shop} --type json -p '${patch}'`,
+      )
       await vi.waitFor(async () => expect(await isGuarded(evict('restate-0'))).toBe(true), {
         timeout: 60_000,
       })

@@ -192,7 +192,7 @@ it('keeps all state after the partition table was replaced under the same versio
   await witness.expectCallsAcrossRestart()
 })
 
-it('sends the reader of a partial check to a can-i that knows the history, and repairs the edit', async () => {
+it('names the ban that only the history shows in a partial check, and repairs the edit', async () => {
   // With fewer replicas, Restate would itself start new ones on the swapped logs while a node hangs.
   const { cluster, witness, ...user } = await startAudited({ nodes: 3 }, { partitionReplication: 3 })
   await assignLogs(cluster, 1, 0)
@@ -206,8 +206,8 @@ it('sends the reader of a partial check to a can-i that knows the history, and r
   await expect.poll(() => cluster.sql(ledByHung), eventually).toEqual([])
   const partial = await user.run('check health --record --rpc-timeout 3s --settle 0 -o json')
   const hung = (JSON.parse(partial.stdout) as Report).findings.find(({ message }) => message === 'hung')
-  const question = /can-i restart N\d/.exec(stepsText(hung?.actions ?? []))?.[0] ?? ''
-  const answer = await user.run(`${question} --rpc-timeout 3s -o json`)
+  expect(stepsText(hung?.actions ?? [])).toMatch(/Keep all nodes running.* consistency\/metadata-not-edited /)
+  const answer = await user.run(`can-i restart ${id} --rpc-timeout 3s -o json`)
   expect(JSON.parse(answer.stdout)).toMatchObject({ consequences: ['check:consistency/metadata-not-edited'] })
   await cluster.node('n3').resume()
 
