@@ -19,7 +19,7 @@ import { adminQueries } from '../src/admin/queries.ts'
 import type { Query } from '../src/admin/query-budget.ts'
 import { serviceReads } from '../src/admin/read-services.ts'
 import { amountOfCalls, chooseSample } from '../src/admin/sample.ts'
-import { readStoredCalls } from '../src/admin/stored-calls.ts'
+import { readDelayedSends, readStoredCalls } from '../src/admin/stored-calls.ts'
 import { replayQueries } from '../src/replay/queries.ts'
 
 /** Calls that go to the keys of some objects in turn. `open` further calls are retried, queued or asleep. */
@@ -138,6 +138,7 @@ const sendAll = async (client: AdminClient, services: number): Promise<void> => 
   for (const options of [{ release }, { calls: 'all' }] as const)
     await serviceReads(large, { address: client.url, version: '1.8.1' }, options, signal).outcomes()
   await readStoredCalls(client, clusterBuilder().build(), signal)
+  await readDelayedSends(client, signal)
   const ids = (
     await query<{ id: string }>(replayQueries.calls({ deployment: undefined, services: undefined }, true))
   )
