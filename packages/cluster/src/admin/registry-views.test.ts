@@ -39,6 +39,11 @@ it.each([100, 2_000, 10_000])('sees one registry if a node learns of a change %i
   expect([await seen(3, 4), await seen(0, 1), await seen(4, 3)]).toEqual([[4], [1], [3]])
 })
 
+it('sees two servers although one of them gets a registration meanwhile', async () => {
+  const views = await read((index, elapsedMs) => (index % 2 === 0 ? 1 : elapsedMs < 2_000 ? 5 : 6))
+  expect(views).toEqual([1, 6])
+})
+
 it('sees one registry while registrations go on', async () => {
   expect(await read((index) => 1 + Math.floor(index / 3))).toHaveLength(1)
 })

@@ -10,7 +10,8 @@ const connectionCounts = { first: 4, ifEmpty: 10, recheck: 20 } as const
 const recheckPausesMs = [250, 1_000, 3_000, 7_000]
 
 /**
- * What new connections see. It has several entries only if two of them have lasted longer than a cluster needs to spread a registration.
+ * What new connections see. It has several entries only if one of them has stood next to others for longer than a cluster needs to
+ * spread a registration.
  * @throws PreflightError if no connection gets an answer.
  */
 export const readRegistryViews = async (
@@ -23,11 +24,12 @@ export const readRegistryViews = async (
   if (views.length === 1 && views[0]?.deployments === 0)
     views = await readViews(client, connectionCounts.ifEmpty, signal)
   if (views.length === 1) return views
-  const firstKeys = new Set(views.map(keyOf))
+  let lasting = new Set(views.map(keyOf))
   for (const pauseMs of recheckPausesMs) {
     await pause(pauseMs)
     views = await readViews(client, connectionCounts.recheck, signal)
-    if (views.filter((view) => firstKeys.has(keyOf(view))).length < 2) return views.slice(0, 1)
+    lasting = lasting.intersection(new Set(views.map(keyOf)))
+    if (views.length === 1 || lasting.size === 0) return views.slice(0, 1)
   }
   return views
 }
