@@ -109,12 +109,13 @@ describe.skipIf(skip !== undefined)(
       await Promise.all([running?.close(), cluster?.stop(), serving, helpers.disposeAsync()])
     })
 
-    /** The current state of a node, next to its timeline. */
-    const stateOf = (node: string, state: string) =>
+    const laneOf = (node: string) =>
       page
         .locator('.lanes > div')
         .filter({ has: page.locator('span', { hasText: new RegExp(`^${node} `, 'u') }) })
-        .locator('.chip', { hasText: state })
+
+    /** The current state of a node, next to its timeline. */
+    const stateOf = (node: string, state: string) => laneOf(node).locator('.chip', { hasText: state })
 
     const checksSince = async (time: number): Promise<number> => {
       const response = await fetch(`${url}/api/clusters/shop/timeline?last=1h`)
@@ -241,8 +242,9 @@ describe.skipIf(skip !== undefined)(
     })
 
     it('shows the past incident in UTC, and leads through its report back to the cluster', async () => {
-      await page.locator('.lane .bad').last().hover()
-      expect(await page.locator('#tooltip').innerText()).toMatch(/^unreachable\n/u)
+      // A node that starts again can also be seen as hung, until it has opened its data.
+      await laneOf('n1').locator('.bad[data-text="unreachable"]').first().hover()
+      expect(await page.locator('#tooltip').innerText()).toMatch(/^unreachable\n.* UTC – .* UTC$/u)
       expect(Number.parseFloat(await page.locator('.availability strong').innerText())).toBeLessThan(100)
       const link = page.locator('#timeline').getByRole('link', { name: 'incident' }).first()
       expect(alerts.map((alert) => alert.link)).toContain(`${url}${await link.getAttribute('href')}`)
