@@ -63,9 +63,9 @@ it('restarts the pod of a node that hangs', async () => {
   expect(await adviceFor(clusterBuilder().down('N3', 'RP3001'), {}, {}, {})).toMatchInlineSnapshot(`
     {
       "health/node-alive": [
-        "Check whether the process is suspended, swapping, or out of disk space or CPU time. A restart can hide the cause. To see the volumes, limits and events of the pod: \`kubectl describe pod restate-2\`",
+        "If n3 (N3) has just started, wait, because a node answers only after it has opened its data. Otherwise, check whether the process is suspended, swapping, or out of disk space or CPU time. A restart can hide the cause. To see the volumes, limits and events of the pod: \`kubectl describe pod restate-2\`",
         "Before you restart n3 (N3), ask whether that is safe: \`restate-preflight can-i restart N3\`",
-        "Then restart restate-server on n3 (N3). If it does not stop within a minute, kill it with SIGKILL. To restart the pod: \`kubectl delete pod restate-2\`",
+        "If n3 (N3) does not recover, restart restate-server on it. If it does not stop within a minute, kill it with SIGKILL. To restart the pod: \`kubectl delete pod restate-2\`",
       ],
       "health/partition-led": [
         "Before you restart n3 (N3), ask whether that is safe: \`restate-preflight can-i restart N3\`",
@@ -73,7 +73,7 @@ it('restarts the pod of a node that hangs', async () => {
       ],
       "state": [
         "Before you restart n3 (N3), ask whether that is safe: \`restate-preflight can-i restart N3\`",
-        "n3 (N3) at http://127.0.0.1:5003: check whether its process is suspended, swapping or out of disk space. Restart it if it does not recover. To see the volumes, limits and events of the pod: \`kubectl describe pod restate-2\`",
+        "n3 (N3) at http://127.0.0.1:5003: if it has just started, wait until it has opened its data. Otherwise, check whether its process is suspended, swapping or out of disk space. Restart it if it does not recover. To see the volumes, limits and events of the pod: \`kubectl describe pod restate-2\`",
         "To restart the pod: \`kubectl delete pod restate-2\`",
       ],
     }

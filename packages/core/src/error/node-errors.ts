@@ -121,9 +121,9 @@ export const nodeErrors = {
     title: 'connected, but no answer',
     kind: 'hung',
     meaning:
-      'The node accepted the connection but did not answer in time. It is hung, overloaded, or waiting for another node.',
+      'The node accepted the connection but did not answer in time. It is hung, overloaded, waiting for another node, or still opening its data after a start.',
     fix: [
-      'Check the process (suspended, swapping or out of disk space) and its log. If only some requests hang, check the nodes that they depend on.',
+      'If the node has just started, wait. Otherwise, check the process (suspended, swapping or out of disk space) and its log. If only some requests hang, check the nodes that they depend on.',
     ],
   },
   RP3002: {

@@ -5,7 +5,8 @@ import type { NodeStateDefinition } from '../definition.ts'
 /** A hung node accepts connections. An unreachable node does not. */
 export const hung: NodeStateDefinition = {
   state: 'hung',
-  meaning: 'The node accepts connections but does not answer. It is suspended, swapping or overloaded.',
+  meaning:
+    'The node accepts connections but does not answer. It is suspended, swapping or overloaded, or it has just started and still opens its data.',
   holds: 'it accepted a connection, but did not report its identity before the timeout',
   usualSeconds: null,
   ends: 'from-outside',
@@ -17,7 +18,7 @@ export const hung: NodeStateDefinition = {
     return 'it accepts connections but does not answer'
   },
   nextStep: {
-    text: 'check whether its process is suspended, swapping or out of disk space. Restart it if it does not recover.',
+    text: 'if it has just started, wait until it has opened its data. Otherwise, check whether its process is suspended, swapping or out of disk space. Restart it if it does not recover.',
     tasks: ['inspect', 'restart'],
   },
 }

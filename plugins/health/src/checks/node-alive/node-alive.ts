@@ -103,12 +103,12 @@ export const nodeAlive = defineCheck({
         'Calls to {node} wait until they time out. The partitions that {node|it leads|they lead} get a new leader after 13 to 15 s.',
       fix: [
         {
-          text: 'Check whether the process is suspended, swapping, or out of disk space or CPU time. A restart can hide the cause.',
+          text: 'If {node} {node|has|have} just started, wait, because a node answers only after it has opened its data. Otherwise, check whether the process is suspended, swapping, or out of disk space or CPU time. A restart can hide the cause.',
           tasks: ['inspect'],
           on: '{node}',
         },
         {
-          text: 'Then restart restate-server on {node}. If it does not stop within a minute, kill it with SIGKILL.',
+          text: 'If {node} {node|does|do} not recover, restart restate-server on {node|it|them}. If it does not stop within a minute, kill it with SIGKILL.',
           tasks: ['restart'],
           on: '{node}',
         },
