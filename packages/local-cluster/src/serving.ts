@@ -143,7 +143,8 @@ function missingFrom(
     if (leaders.length !== 1 || leaders[0]?.node !== leader) {
       return `partition ${id}: expected the leader ${leader}, found ${leaders.map(({ node }) => node).join(' and ') || 'none'}`
     }
-    if (logs.find((log) => log.id === id)?.node === undefined) return `partition ${id} has no log`
+    // A sealed log has no sequencer, and stays sealed until the next write.
+    if (!logs.some((log) => log.id === id)) return `partition ${id} has no log`
   }
   return undefined
 }

@@ -19,6 +19,18 @@ it('waits until each log has the log server that joined after it was created', a
   expect(await sizes()).toEqual([3, 3])
 }, 240_000)
 
+it('does not wait for an idle log whose empty segment was replaced by a seal', async () => {
+  await using cluster = await startCluster({ nodes: 1 })
+  await cluster.provision({ partitions: 1 })
+  await cluster.waitUntilServing({ settled: false })
+  const tail = () => cluster.sql('select kind from logs_tail_segments')
+  await cluster.restatectl(['logs', 'reconfigure', '--yes', '--log-id', '0'])
+  await cluster.restatectl(['logs', 'seal', '--yes', '0'])
+  await expect.poll(tail, { timeout: 60_000 }).toEqual([{ kind: 'sealed' }])
+  await cluster.waitUntilServing({ settled: false, timeoutMs: 30_000 })
+  expect(await tail()).toEqual([{ kind: 'sealed' }])
+}, 240_000)
+
 it('takes the driver from the environment', async () => {
   vi.stubEnv('PREFLIGHT_DRIVER', '')
   expect(selectedDriver()).toBe('processes')
