@@ -1,7 +1,12 @@
 // @module-tag commands
 import { once } from 'node:events'
 import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { createServer, type IncomingMessage, type RequestListener } from 'node:http'
+import {
+  createServer,
+  type IncomingMessage,
+  type RequestListener,
+  type Server as HttpServer,
+} from 'node:http'
 import { createServer as createHttp2Server } from 'node:http2'
 import { createServer as createTlsServer } from 'node:https'
 import { connect, type Server } from 'node:net'
@@ -149,12 +154,13 @@ describe('TLS in front of the Admin API', () => {
 
 describe('--proxy', () => {
   /** Passes plain requests to the Admin API, whatever their host is, and opens tunnels to ports of this machine. */
-  const startProxy = async () => {
+  const startProxy = async (server: HttpServer = createServer()) => {
     const seen: IncomingMessage['headers'][] = []
-    const server = createServer((request, response) => {
+    server.on('request', (request, response) => {
       seen.push(request.headers)
       admin(Object.assign(request, { url: new URL(request.url ?? '').pathname }), response)
-    }).on('connect', ({ url = '', headers }, socket) => {
+    })
+    server.on('connect', ({ url = '', headers }, socket) => {
       seen.push(headers)
       socket.write('HTTP/1.1 200 OK\r\n\r\n')
       pipeline(socket, connect(Number(url.split(':')[1]), '127.0.0.1'), socket, () => undefined)
@@ -177,6 +183,30 @@ describe('--proxy', () => {
     expect(untrusted).toEqual(ending(3, 'RP2421'))
     expect(untrusted.text).not.toContain('pa55')
   })
+
+  it.each([
+    ['http', '127.0.0.1', '127.0.0.1', 0],
+    ['https', '127.0.0.1', '127.0.0.1', 0],
+    ['https', 'localhost', 'localhost', 0],
+    ['http', '127.0.0.1', 'localhost', 3],
+    ['https', '127.0.0.1', '127.0.0.2', 3],
+    ['https', 'localhost', '127.0.0.1', 3],
+  ])(
+    'reads %s through https://%s with a certificate for %s: exit %i',
+    async (scheme, name, certified, code) => {
+      const authority = createAuthority()
+      await writeFile(join(folder, 'ca.pem'), authority.cert)
+      const secured = () => createTlsServer(authority.issue({ name: 'admin', hosts: ['127.0.0.1'] }), admin)
+      const target = scheme === 'https' ? await serve(secured()) : await serveNothing()
+      const { host, seen } = await startProxy(
+        createTlsServer(authority.issue({ name: 'proxy', hosts: [certified] })),
+      )
+      const proxy = `https://${host.replace('127.0.0.1', name)}`
+      const line = `check --admin-url ${scheme}://${target} --proxy ${proxy} --tls-ca ${folder}/ca.pem --settle 0`
+      expect(await run(line)).toEqual(ending(code, code === 0 ? target : 'certificate'))
+      expect(seen.length > 0).toBe(code === 0)
+    },
+  )
 
   it('is also the way of a collector, with the certificate and the token of the run', async () => {
     const authority = createAuthority()

@@ -21,11 +21,15 @@ export const parseProxy = (text: string, target?: string): Proxies => {
   return { httpProxy: proxyFor(target ?? 'http:'), httpsProxy: proxyFor(target ?? 'https:'), noProxy }
 }
 
+/** The URL of the proxy for `url`; empty if there is none. */
+export const selectProxy = (url: string, { httpProxy, httpsProxy }: Proxies): string =>
+  url.startsWith('https:') ? httpsProxy : httpProxy
+
 /** What to add to the error of a connection: whether it went through a proxy, and if not, why. `proxies` is null without `--proxy`. */
 export const proxyAdvice = (url: string, proxies: Proxies | null): string => {
   const name = url.startsWith('unix:') ? undefined : variableFor(url)
   if (proxies === null) return name === undefined ? '' : `; ${name} is set, but only used with --proxy env`
-  if ((url.startsWith('https:') ? proxies.httpsProxy : proxies.httpProxy) !== '') return ', with --proxy'
+  if (selectProxy(url, proxies) !== '') return ', with --proxy'
   return `; no proxy was used, because ${name === undefined ? `${ownVariable(url)} is not set` : 'NO_PROXY has this host'}`
 }
 

@@ -1,10 +1,13 @@
 import type { IncomingHttpHeaders } from 'node:http'
+import { isIP } from 'node:net'
+import type { ConnectionOptions } from 'node:tls'
 import { urlToHttpOptions } from 'node:url'
 import { codeOf } from '@restate-preflight/core/host'
 import type { Dispatcher } from 'undici'
 import type { AdminEndpoint } from '../options.ts'
 import { type FailedRequest, openAgent, request } from './request.ts'
-import { alsoTrusting, tlsOptions } from '../tls.ts'
+import { selectProxy } from './proxy.ts'
+import { alsoTrusting, tlsOptions, tlsOptionsFor } from '../tls.ts'
 
 /** The connections to an Admin API. */
 export interface Transport extends Disposable {
@@ -64,7 +67,7 @@ const throughProxy: typeof openTransport = ({ url, proxies, tls = {} }, connectT
       connectTimeout,
       connect: tlsOptions(tls),
       requestTls: tlsOptions(tls),
-      proxyTls: alsoTrusting(tls.ca),
+      proxyTls: { ...alsoTrusting(tls.ca), ...(proxies && identifyByIp(selectProxy(url, proxies))) },
     })
   let agent: Promise<Dispatcher> | undefined
   return {
@@ -98,4 +101,10 @@ const throughProxy: typeof openTransport = ({ url, proxies, tls = {} }, connectT
     },
     [Symbol.dispose]: () => void agent?.then((one) => one.destroy()).catch(() => undefined),
   }
+}
+
+/** undici sends the host of a proxy as the server name, which TLS forbids for an IP address. The certificate must still have that address. */
+const identifyByIp = (proxy: string): Pick<ConnectionOptions, 'servername' | 'checkServerIdentity'> => {
+  const host = URL.parse(proxy)?.hostname.replaceAll(/[[\]]/g, '') ?? ''
+  return isIP(host) === 0 ? {} : { ...tlsOptionsFor({ host }, {}), servername: 'proxy.invalid' }
 }
