@@ -280,7 +280,7 @@ it.each([
 ] as const)('with %j, the advice to restart a node begins with can-i: %s', async (selection, isExpected) => {
   const { findings, cluster, errors } = await judge(clusterBuilder().down('N3', 'RP3001').build(), selection)
   const hung = findings.find(({ message }) => message === 'hung')?.actions ?? []
-  const restart = hung.findIndex(({ text }) => text.startsWith('Then restart'))
+  const restart = hung.findIndex(({ text }) => text.includes('restart restate-server'))
   for (const step of [hung[restart - 1], cluster.lifecycle.nextSteps[0], errors[0]?.actions?.[0]])
     expect(step?.command === 'restate-preflight can-i restart N3').toBe(isExpected)
 })
