@@ -60,8 +60,9 @@ export const solve = async (
     const run = (confirm: string) =>
       check(addresses, { args: [...args, '--settle', '0', '--confirm', confirm] })
     const report = await run('off')
+    const followed = faults.map(({ finds }) => findingIn(report, finds[0]))
     // Dangerous steps are only given for confirmed findings.
-    return faults.some(({ finds }) => isWithheld(findingIn(report, finds[0]))) ? run('all') : report
+    return followed.some((one) => isWithheld(one) || waitsForUnexpected(one, faults)) ? run('all') : report
   }
   await using early = counters === 'before-fault' ? await startWitness(cluster) : undefined
   const sightings = new Map<string, Sighting>()
@@ -125,7 +126,6 @@ const provoke = async (
       const finding = findingIn(report, name)
       if (sightings.has(name) || finding === undefined) continue
       if (followed.has(name) && isWithheld(finding)) continue
-      if (followed.has(name) && waitsForCaches(finding) && !brokenAt.has(refusedValue)) continue
       const seconds = Math.round((Date.now() - sinceMs) / 1_000)
       sightings.set(name, { state: report.cluster.lifecycle.state, seconds, finding })
     }
@@ -157,11 +157,17 @@ const findingIn = (report: Report, name: string): Finding | undefined =>
 const isWithheld = (finding: Finding | undefined): boolean =>
   finding?.actions.some(({ text }) => /^Change nothing for this yet|^Bring .* back first/.test(text)) === true
 
-const refusedValue = 'consistency/cache-matches-store value-refused'
-
-/** If a node dies after it has written metadata, all caches lag for seconds. A single read cannot tell that from damage, and withholds steps. */
-const waitsForCaches = ({ actions }: Finding): boolean =>
-  actions.some(({ text }) => text.includes('Solve the finding of consistency/cache-matches-store first'))
+/**
+ * Whether the steps wait for a finding that no fault explains. For seconds after a node has died, caches lag and logs get new segments. A
+ * single read cannot tell that from damage.
+ */
+const waitsForUnexpected = (finding: Finding | undefined, faults: readonly Fault[]): boolean =>
+  finding?.actions.some(({ text }) => {
+    const other = /Solve the finding of (\S+) first/.exec(text)?.[1]
+    return (
+      other !== undefined && !faults.some(({ finds }) => finds.some((name) => name.startsWith(`${other} `)))
+    )
+  }) === true
 
 /** Some findings appear only after five minutes. */
 const patience = { timeoutMs: 330_000, everyMs: 2_500 }
