@@ -108,7 +108,7 @@ export const lifecycleMeanings: Partial<Readonly<Record<ErrorCode, readonly Life
       clusters: ['metadata-unavailable'],
       meaning: 'No metadata server knows a leader, because the majority of the metadata servers is down.',
       fix: [
-        'Start the metadata servers that are down, and restart those that hang. Getting one back is often enough. If all of them are running, restore the network between them. Keep all data, and do not provision.',
+        'Start the metadata servers that are down, and restart those that hang, unless they have just started. Getting one back is often enough. If all of them are running, restore the network between them. Keep all data, and do not provision.',
       ],
     },
     {
@@ -157,7 +157,7 @@ export const lifecycleMeanings: Partial<Readonly<Record<ErrorCode, readonly Life
       meaning:
         'The metadata leader stepped down because it can no longer reach a majority of the metadata servers.',
       fix: [
-        'Start the metadata servers that are down, and restart those that hang. If all of them are running, restore the network between them. Do not provision.',
+        'Start the metadata servers that are down, and restart those that hang, unless they have just started. If all of them are running, restore the network between them. Do not provision.',
       ],
     },
   ],
@@ -249,7 +249,7 @@ export const lifecycleMeanings: Partial<Readonly<Record<ErrorCode, readonly Life
       clusters: ['metadata-unavailable'],
       meaning: 'No node can read the metadata store, because the majority of the metadata servers is down.',
       fix: [
-        'Start the metadata servers that are down, and restart those that hang. If all of them are running, restore the network between them. Do not provision.',
+        'Start the metadata servers that are down, and restart those that hang, unless they have just started. If all of them are running, restore the network between them. Do not provision.',
       ],
     },
     {

@@ -76,7 +76,7 @@ export const metadataUnavailable: ClusterStateDefinition = {
       on: key,
     })),
     ...silentMembers(view, nodes).map(({ key, node, isHostDown }): ActionDraft => ({
-      text: `${isHostDown ? `Check whether the metadata server ${node} is running. If not, start it. If it is, restore its network connection.` : `Restart the metadata server ${node}.`}${movedIn(view).length === 0 ? '' : ' If its address has changed too, pass the new one with --address.'}`,
+      text: `${isHostDown ? `Check whether the metadata server ${node} is running. If not, start it. If it is, restore its network connection.` : `Restart the metadata server ${node}${nodes.get(key)?.state === 'hung' ? ', unless it has just started' : ''}.`}${movedIn(view).length === 0 ? '' : ' If its address has changed too, pass the new one with --address.'}`,
       tasks: ['start', isHostDown ? 'inspect' : 'restart'],
       on: key,
     })),

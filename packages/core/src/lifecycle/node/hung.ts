@@ -6,7 +6,7 @@ import type { NodeStateDefinition } from '../definition.ts'
 export const hung: NodeStateDefinition = {
   state: 'hung',
   meaning:
-    'The node accepts connections but does not answer. It is suspended, swapping or overloaded, or it has just started and still opens its data.',
+    'The node accepts connections but does not answer. It is suspended, swapping or overloaded, or it has just started and is still opening its data.',
   holds: 'it accepted a connection, but did not report its identity before the timeout',
   usualSeconds: null,
   ends: 'from-outside',
