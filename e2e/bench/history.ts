@@ -69,8 +69,9 @@ const judge = async (name: string, location: string, bytes: number, hour: readon
   await using history = await openHistory(location)
   const [cluster] = await history.clusters()
   let whole = 0
-  for await (const { report } of history.export(cluster?.id ?? 0))
-    if (JSON.stringify(report) === JSON.stringify(runAt(hour, whole).report)) whole++
+  for await (const line of history.export(cluster?.id ?? 0))
+    if (JSON.stringify(JSON.parse(line.toString()).report) === JSON.stringify(runAt(hour, whole).report))
+      whole++
   if (whole !== minutes) throw new Error(`run ${whole} is not whole in ${name}`)
   printFigures({ figure: `MB of ${minutes} whole runs in ${name}`, value: bytes / 1e6, goal: limitMegabytes })
 }

@@ -10,6 +10,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
+import type { Report } from '@restate-preflight/engine'
 import { openHistory } from '@restate-preflight/history'
 import { startCluster, startPostgres } from '@restate-preflight/local-cluster'
 import { startReceiver, startRelay } from '@restate-preflight/local-cluster/harness'
@@ -210,7 +211,12 @@ const sizes = await postgres.query(
 const stored: (Run & { readonly profile: string })[] = []
 const history = stack.use(await openHistory(url))
 for (const { id: cluster, name } of await history.clusters())
-  for await (const { id, profile, report } of history.export(cluster)) {
+  for await (const line of history.export(cluster)) {
+    const { id, profile, report } = JSON.parse(line.toString()) as {
+      id: string
+      profile: string
+      report: Report | null
+    }
     if (report === null) throw new Error(`run ${id} has no report`)
     const [from, to] = [Date.parse(report.run.startedAt), Date.parse(report.run.endedAt)]
     stored.push({ id, profile, cluster: name, startedAt: from, endedAt: to })

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { defineCheck, facts, type Check } from '@restate-preflight/core'
-import { recordedSource, runChecks, type RunResult } from '@restate-preflight/engine'
+import { recordedSource, type Report, runChecks, type RunResult } from '@restate-preflight/engine'
 import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 import { type History, type MetricId, type Sample, samplesOf } from '../src/index.ts'
 
@@ -62,3 +62,10 @@ export const readSeries = async (
   { metric, subject, from }: { metric: MetricId; subject: string | null; from: number },
 ): Promise<readonly Sample[]> =>
   samplesOf(await history.numbers(cluster, { metrics: [metric], from }), metric, subject)
+
+export const readExport = (history: History, cluster: number) =>
+  Array.fromAsync(
+    history.export(cluster),
+    (line) =>
+      JSON.parse(line.toString()) as { id: string; numbers: Record<string, number>; report: Report | null },
+  )

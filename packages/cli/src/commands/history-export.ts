@@ -25,9 +25,9 @@ export default class HistoryExport extends PreflightCommand {
     const settings = historySettings(await this.readConfig(flags), flags)
     const { openRecorded, recordedCluster } = await import('../history/open-recorded.ts')
     await using history = await openRecorded(settings)
-    for await (const run of history.export((await recordedCluster(history, settings)).id)) {
+    for await (const line of history.export((await recordedCluster(history, settings)).id)) {
       // Waits for the reader, because all runs together may not fit into memory.
-      await new Promise((resolve) => process.stdout.write(`${JSON.stringify(run)}\n`, resolve))
+      await new Promise((resolve) => process.stdout.write(line, resolve))
       if (isStdoutLost()) return
     }
   }

@@ -2,7 +2,8 @@ import { isDeepStrictEqual } from 'node:util'
 import { parsed, unpackText } from '../rules/pack.ts'
 import type { Access, Queries, StoreContext, Tables } from '../store/database.ts'
 import { followRun } from '../store/periods.ts'
-import { findRun, insertRun } from '../store/runs.ts'
+import { insertRun } from '../store/runs.ts'
+import { findRun } from '../store/whole-runs.ts'
 
 /** Where runs are copied to. */
 export interface Destination {
@@ -61,7 +62,7 @@ const readSharedBases = async (
   source: Access,
   target: Queries,
   rows: readonly Row[],
-): Promise<ReadonlyMap<string, string | null>> => {
+): Promise<ReadonlyMap<string, Buffer | null>> => {
   const ids = [...new Set(rows.flatMap(({ base }) => base ?? []))]
   const originals = await source.read(({ db }) => readRows(db, ids))
   const copies = await readRows(target, ids)
@@ -70,7 +71,7 @@ const readSharedBases = async (
 }
 
 /** Whether a row that is not a base can be read with these bases. */
-const isIntact = ({ base, numbers, report }: Row, texts: ReadonlyMap<string, string | null>): boolean => {
+const isIntact = ({ base, numbers, report }: Row, texts: ReadonlyMap<string, Buffer | null>): boolean => {
   if (parsed(numbers) === null) return false
   if (base === null || report === null) return base === null && report === null
   const text = texts.get(base)

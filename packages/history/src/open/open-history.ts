@@ -1,5 +1,5 @@
 import type { Snapshot } from '@restate-preflight/core'
-import { instantOf, isCounted, type Recording } from '@restate-preflight/core/host'
+import { isCounted, type Recording } from '@restate-preflight/core/host'
 import { outagesInReport, type Report, withRecordedOutages } from '@restate-preflight/engine'
 import { numbersOf } from '../metrics/metrics.ts'
 import { weekMs, withFindingHistory } from '../rules/finding-history.ts'
@@ -19,7 +19,8 @@ import { readNumbers } from '../store/numbers.ts'
 import { pausesOf } from '../store/pauses.ts'
 import { followRun, readPeriods, savePeriods } from '../store/periods.ts'
 import { prune } from '../store/prune.ts'
-import { findRun, insertRun, listProfiles, listRuns, runsAfter, runsAt } from '../store/runs.ts'
+import { insertRun, listProfiles, listRuns, runsAt } from '../store/runs.ts'
+import { exportRuns, findRun } from '../store/whole-runs.ts'
 import { followMetadata } from '../rules/metadata-periods.ts'
 
 /**
@@ -66,15 +67,7 @@ const historyIn = (access: Access, { now = Date.now }: HistoryOptions): History 
         if (damage !== undefined) throw damageOf(access.name, damage)
         return null
       }),
-    async *export(id) {
-      let page = await read((session) => runsAfter(session, id, undefined))
-      while (page.length > 0) {
-        for (const { at, numbers, report, ...run } of page)
-          yield { ...run, endedAt: instantOf(at), numbers, report }
-        const last = page.at(-1)
-        page = await read((session) => runsAfter(session, id, last))
-      }
-    },
+    export: (id) => exportRuns(access, id),
     latest: (cluster, { fingerprint = null, onDamage } = {}) =>
       read((session) => {
         const damaged = (what: string): void => {

@@ -16,23 +16,14 @@ export const numberChangesOf = (base: Numbers, numbers: Numbers): NumberChanges 
     ...Object.entries(numbers).filter(([key]) => base[key] === undefined),
   ])
 
-/** The numbers that `changesOf` was given. */
-export const withChanges = (base: Numbers, changes: NumberChanges): Numbers => {
-  const keys = Object.keys(base)
-  const numbers = new Map(Object.entries(base))
-  for (const [name, value] of Object.entries(changes)) {
-    const key = keys[Number(name)] ?? name
-    if (value === null) numbers.delete(key)
-    else numbers.set(key, value)
-  }
-  return Object.fromEntries(numbers)
-}
-
 /** Reads the numbers with certain keys from the stored changes of a run; null if they are damaged. */
 export type NumberReader = (text: string) => Numbers | null
 
-/** A reader for the runs with this base. It is much faster than restoring all numbers. */
-export const numberReaderOf = (base: Numbers, isWanted: (key: string) => boolean): NumberReader => {
+/** A reader for the runs with this base. */
+export const numberReaderOf = (
+  base: Numbers,
+  isWanted: (key: string) => boolean = () => true,
+): NumberReader => {
   const known = Object.keys(base)
     .map((key, position) => ({ key, position }))
     .filter(({ key }) => isWanted(key))
@@ -44,7 +35,8 @@ export const numberReaderOf = (base: Numbers, isWanted: (key: string) => boolean
       if (changes[position] !== null) numbers[key] = changes[position] ?? base[key] ?? NaN
     // Listing the positions takes five times as long as parsing them, and few runs have a number with a name.
     const entries = /"[a-z]/u.test(text) ? Object.entries(changes) : []
-    for (const [key, value] of entries) if (value !== null && isWanted(key)) numbers[key] = value
+    for (const [key, value] of entries)
+      if (value !== null && /^[a-z]/u.test(key) && isWanted(key)) numbers[key] = value
     return numbers
   }
 }

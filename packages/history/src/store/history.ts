@@ -36,8 +36,8 @@ export interface History extends AsyncDisposable {
    * @throws PreflightError RP1240 if the report is damaged.
    */
   report(run: string): Promise<Report | null>
-  /** All runs with their numbers and reports, the earliest first. Reads them in small pages. */
-  export(cluster: number): AsyncIterable<ExportedRun>
+  /** A JSON line for each run, the earliest first, with `endedAt`, `numbers` and `report`, which is null if it has expired or is damaged. */
+  export(cluster: number): AsyncIterable<Buffer>
   /** The snapshot of the last run with this fingerprint, or else of the last run; null if there is none, or it is damaged. */
   latest(cluster: number, query?: LatestQuery): Promise<Snapshot | null>
   /** Periods that ended after `from`, the earliest first. */
@@ -84,14 +84,6 @@ export interface RecordedRun {
   readonly state: Report['cluster']['lifecycle']['state']
   /** Number of counted findings. */
   readonly findings: number
-}
-
-/** A run with everything that the history still has of it. */
-export interface ExportedRun extends Omit<RecordedRun, 'at'> {
-  readonly endedAt: string
-  readonly numbers: Numbers
-  /** Null if it has expired or is damaged. */
-  readonly report: Report | null
 }
 
 /** Numbers of a run. */

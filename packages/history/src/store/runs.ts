@@ -2,10 +2,10 @@ import { hourMs } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import type { Numbers } from '../metrics/metrics.ts'
 import { hourOf } from '../rules/clock.ts'
-import { numberChangesOf, type NumberChanges, withChanges } from '../rules/number-changes.ts'
+import { numberChangesOf } from '../rules/number-changes.ts'
 import { packText, parsed, unpackText } from '../rules/pack.ts'
-import { parseStoredReport, reportText } from '../rules/report-text.ts'
-import type { Queries, StoreContext } from './database.ts'
+import { reportText } from '../rules/report-text.ts'
+import type { Queries } from './database.ts'
 import type { RecordedRun, RunsQuery } from './history.ts'
 
 /** A run with everything that is stored of it. */
@@ -15,7 +15,14 @@ export interface WholeRun extends RecordedRun {
   readonly report: Report | null
 }
 
-const columns = ['run.id', 'run.at', 'run.profile', 'run.verdict', 'run.state', 'run.findings'] as const
+export const runColumns = [
+  'run.id',
+  'run.at',
+  'run.profile',
+  'run.verdict',
+  'run.state',
+  'run.findings',
+] as const
 
 /** Adds a run, unless there is one with its ID. Returns whether it was added. */
 export const insertRun = async (db: Queries, cluster: number, run: WholeRun): Promise<boolean> => {
@@ -89,7 +96,7 @@ export const listRuns = (
 ): Promise<readonly RecordedRun[]> =>
   db
     .selectFrom('run')
-    .select(columns)
+    .select(runColumns)
     .where('cluster', '=', cluster)
     .where('at', '>=', from)
     .where('at', '<', Math.min(before, until + 1))
@@ -115,71 +122,4 @@ export const runsAt = async (
     .where('report', 'is not', null)
     .execute()
   return new Map(rows.map(({ at, id }) => [at, id]))
-}
-
-/** The only run whose ID starts like this. */
-export const findRun = async (
-  session: StoreContext,
-  id: string,
-): Promise<{ readonly cluster: number; readonly run: WholeRun } | undefined> => {
-  const [found, other] = await storedRuns(session.db)
-    .where('run.id', '>=', id)
-    .where('run.id', '<', `${id}\u{10ffff}`)
-    .orderBy('run.id')
-    .limit(2)
-    .execute()
-  if (found === undefined || (other !== undefined && found.id !== id)) return undefined
-  return { cluster: found.cluster, run: wholeRunOf(session, found) }
-}
-
-/** The runs that follow another one, the earliest first. */
-export const runsAfter = async (
-  session: StoreContext,
-  cluster: number,
-  after: RecordedRun | undefined,
-): Promise<readonly WholeRun[]> => {
-  const { at = Number.MIN_SAFE_INTEGER, id = '' } = after ?? {}
-  const rows = await storedRuns(session.db)
-    .where('run.cluster', '=', cluster)
-    .where('run.at', '>=', at)
-    .where((where) => where.or([where('run.at', '>', at), where('run.id', '>', id)]))
-    .orderBy('run.at')
-    .orderBy('run.id')
-    .limit(pageSize)
-    .execute()
-  return rows.map((row) => wholeRunOf(session, row))
-}
-
-const pageSize = 50
-
-const storedRuns = (db: Queries) =>
-  db
-    .selectFrom('run')
-    .leftJoin('run as whole', 'whole.id', 'run.base')
-    .select([...columns, 'run.cluster', 'run.base', 'run.numbers', 'run.report'])
-    .select(['whole.numbers as baseNumbers', 'whole.report as baseReport'])
-
-type StoredRun = Awaited<ReturnType<ReturnType<typeof storedRuns>['execute']>>[number]
-
-const wholeRunOf = ({ damaged }: StoreContext, stored: StoredRun): WholeRun => {
-  const { id, at, profile, verdict, state, findings } = stored
-  const report = unpackReport(stored)
-  const numbers = numbersOf(stored)
-  if (report === null && stored.report !== null) damaged(`the report of run ${id}`)
-  if (numbers === null) damaged(`the list of numbers of run ${id}`)
-  return { id, at, profile, verdict, state, findings, numbers: numbers ?? {}, report }
-}
-
-const unpackReport = ({ base, report, baseReport }: StoredRun): Report | null => {
-  if (report === null) return null
-  if (base === null) return parseStoredReport(unpackText(report))
-  const baseText = baseReport && unpackText(baseReport)
-  return baseText === null ? null : parseStoredReport(unpackText(report, baseText))
-}
-
-const numbersOf = ({ base, numbers, baseNumbers }: StoredRun): Numbers | null => {
-  if (base === null) return parsed(numbers)
-  const whole = parsed<Numbers>(baseNumbers)
-  const changes = parsed<NumberChanges>(numbers)
-  return whole && changes && withChanges(whole, changes)
 }

@@ -2,7 +2,7 @@ import { clusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { copyHistory, openHistory } from '../../src/index.ts'
 import type { TestBackend } from '../backends.ts'
-import { minute, runAt, shopIn } from '../runs.ts'
+import { minute, readExport, runAt, shopIn } from '../runs.ts'
 
 /** Records a run in each of these minutes. N3 is down in every fourth one. */
 const recordAt = async (location: string, minutes: readonly number[]) => {
@@ -19,7 +19,7 @@ const contentsOf = async (location: string) => {
   const shop = await shopIn(history)
   return {
     clusters: await history.clusters(),
-    runs: await Array.fromAsync(history.export(shop)),
+    runs: await readExport(history, shop),
     periods: await history.periods(shop, { from: 0 }),
     hours: await history.hourlyNumbers(shop, 0),
     latest: await history.latest(shop),

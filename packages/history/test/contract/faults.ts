@@ -1,9 +1,10 @@
+import { zstdCompressSync } from 'node:zlib'
 import { facts } from '@restate-preflight/core'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { copyHistory, type HistoryOptions, historyReport, openHistory } from '../../src/index.ts'
 import type { TestBackend } from '../backends.ts'
-import { minute, readSeries, runAt, shopIn } from '../runs.ts'
+import { minute, readExport, readSeries, runAt, shopIn } from '../runs.ts'
 
 /** Damage, other programs, repeated and concurrent writes, and clusters that have lost their state. */
 export const describeFaults = ({ newLocation, execute, table, bytes, newerVersion }: TestBackend) =>
@@ -34,11 +35,23 @@ export const describeFaults = ({ newLocation, execute, table, bytes, newerVersio
       await execute(location, `update ${table('run')} set report = ${zeros} where at = ${minute(60)}`)
       for (const run of runs.slice(4)) await history.record(run)
 
-      const exported = await Array.fromAsync(history.export(await shopIn(history)))
+      const exported = await readExport(history, await shopIn(history))
       expect(exported.map(({ report }) => report)).toEqual([reports[0], reports[1], null, null, reports[4]])
       expect(exported.map(({ numbers }) => numbers['nodes-serving'])).toEqual([3, 3, 3, 3, 3])
       expect(damages).toEqual(['RP1240', 'RP1240'])
       await expect(history.report(exported[2]?.id ?? '')).rejects.toMatchObject({ code: 'RP1240' })
+    })
+
+    it('exports valid JSON if a report without a checksum is damaged', async () => {
+      const location = await newLocation()
+      const damages: string[] = []
+      await using history = await openHistory(location, { onDamage: ({ code }) => damages.push(code) })
+      await history.record(await runAt(0))
+      const broken = bytes(zstdCompressSync('{"run":{"id"#"1"}}').toString('hex'))
+      await execute(location, `update ${table('run')} set report = ${broken}`)
+
+      expect(await readExport(history, await shopIn(history))).toMatchObject([{ report: null }])
+      expect(damages).toEqual(['RP1240'])
     })
 
     it('is copied without its damaged reports', async () => {
@@ -53,7 +66,7 @@ export const describeFaults = ({ newLocation, execute, table, bytes, newerVersio
       const options: HistoryOptions = { onDamage: ({ code }) => damages.push(code) }
       await Array.fromAsync(copyHistory(from, to, options))
       await using copy = await openHistory(to, options)
-      const exported = await Array.fromAsync(copy.export(await shopIn(copy)))
+      const exported = await readExport(copy, await shopIn(copy))
       expect(exported.map(({ report }) => report !== null)).toEqual([true, false, true, false, false])
       expect(damages).toEqual(['RP1240', 'RP1240', 'RP1240'])
     })
@@ -111,7 +124,7 @@ export const describeFaults = ({ newLocation, execute, table, bytes, newerVersio
       await using history = await openHistory(location)
       const [cluster, ...others] = await history.clusters()
       expect(others).toEqual([])
-      const exported = await Array.fromAsync(history.export(cluster?.id ?? 0))
+      const exported = await readExport(history, cluster?.id ?? 0)
       expect(exported.map(({ report }) => report)).toEqual(runs.map(({ report }) => report))
       expect(await history.periods(cluster?.id ?? 0, { from: 0, kinds: ['cluster'] })).toMatchObject([
         { since: minute(0), until: minute(3), ended: null },
