@@ -13,6 +13,7 @@ describe('a secret is hidden', () => {
     ],
     ['in headers as pairs', { headers: [['x-api', s]] }],
     ['in a pair outside of headers', { list: [['authorization', s]] }],
+    ['in a map of secrets', { apiKeysByTenant: { acme: s }, credentialsMap: { prod: { text: s } } }],
     ['in a named value', [{ name: 'Api-Token', value: s }]],
     [
       'in options of a subscription',
@@ -43,6 +44,8 @@ describe('what rules compare', () => {
       'secrets-backend': 'vault',
       'token-service': { status: 'up' },
       maxTokens: '200k',
+      tokensByModel: { small: 1200 },
+      passByValue: 'always',
       auth: 'oauth2',
       secretName: 'shop-db',
     }

@@ -75,6 +75,9 @@ describe('maskText', () => {
     ['X-Auth-Token: Key hunter', 'X-Auth-Token: ***'],
     ['Authorization: Digest realm="a", response="hunter2"\nHost: a', 'Authorization: ***\nHost: a'],
     [`API_KEY_MAPS=${token} STRIPE_KEY=tangerine42`, 'API_KEY_MAPS=*** STRIPE_KEY=***'],
+    ['DB_PASSWORD_STAGING=P@ssw0rd refused', 'DB_PASSWORD_STAGING=*** refused'],
+    ['{"passwordAdmin":"s3cr3t!pa55#xq"}', '{"passwordAdmin":"***"}'],
+    ['{"SecretString":"wJalrXUtn/K7MDENG/bPxRfiCY"}', '{"SecretString":"***"}'],
     [`invalid token ${token} for ann`, 'invalid token *** for ann'],
     ["ALTER ROLE app PASSWORD 'hunter''2' failed", "ALTER ROLE app PASSWORD '***' failed"],
     ['privateKey: |\n  hunter\n  2\nport: 1', 'privateKey: ***\nport: 1'],
@@ -119,6 +122,8 @@ describe('maskText', () => {
     'max_tokens: 200000 > 64000',
     'secrets-backend=vault',
     'secretScanning: enabled',
+    'secrets-backend=Vault/EU-west-1 secretOwner=Ann@example.com tokenFlow=OAuth2.1 tokenLimit=Max:90%',
+    '{"tokenUsage":{"promptTokens":1200,"model":"gpt-4o"}}',
     'NoSuchKey: s3://invoices/2027/01/3f2b8c1e-7d4a-4e9b-a6c2-91d0e5f7b834/invoice.pdf',
     'GET https://files.example/exports/CustomerStatement2027Q1.csv returned 403',
     'password authentication failed for user "orders_rw"',
@@ -142,6 +147,21 @@ describe('maskText', () => {
     'auth=oauth2 idempotencyKey=3f2b8c1e-7d4a-4e9b-a6c2-91d0e5f7b834',
   ])('keeps %j', (text) => {
     expect(maskText(text)).toBe(text)
+  })
+
+  it('hides a password that meets the usual policy under a name that only mentions it', async () => {
+    const pick = (characters: string) =>
+      fc.array(fc.constantFrom(...characters), { minLength: 2, maxLength: 4 })
+    const password = fc
+      .tuple(pick('abcdefghijkmnopq'), pick('ABCDEFGHJKLMNPQ'), pick('0123456789'), pick('!#$%&*@^'))
+      .map((parts) => parts.flat())
+      .chain((all) => fc.shuffledSubarray(all, { minLength: all.length }))
+      .map((all) => all.join(''))
+    await fc.assert(
+      fc.property(password, (secret) => {
+        expect(maskText(`{"DB_PASSWORD_STAGING":"${secret}"}`)).toBe('{"DB_PASSWORD_STAGING":"***"}')
+      }),
+    )
   })
 
   it.each(['base64url', 'hex'] as const)('hides 24 random bytes in %s in a path', async (encoding) => {

@@ -26,7 +26,7 @@ export const classifyName = (name: string): NameKind | null => {
   while (words.length > 1 && formOfValue.test(words.at(-1) ?? '')) words.pop()
   const phrase = words.join(' ')
   if (ordinary.test(phrase)) return null
-  const kind = findKind(phrase) ?? (findKind(phrase.replace(/s$/, '')) === undefined ? undefined : 'plural')
+  const kind = findKind(phrase) ?? (isPlural(phrase.replace(formOfCollection, '')) ? 'plural' : undefined)
   if (kind !== undefined) return kind
   return anywhere.test(phrase) || keyOfSomeService.test(end) ? 'possible' : null
 }
@@ -64,6 +64,12 @@ const anywhere = new RegExp(`(?:${lastWords.map(([, words]) => words).join('|')}
 
 const findKind = (phrase: string): NameKind | undefined =>
   endings.find(([, ending]) => ending.test(phrase))?.[0]
+
+const isPlural = (phrase: string): boolean =>
+  phrase.endsWith('s') && findKind(phrase.slice(0, -1)) !== undefined && !ordinary.test(phrase)
+
+/** What follows the plural in `apiKeysByTenant` and `credentialsMap`. */
+const formOfCollection = / (?:by .+|map|list)$/
 
 /** A last word that only says in which form or version the secret is given: `password_hash`, `SECRET_KEY_BASE`, `token2`. */
 const formOfValue =

@@ -2,11 +2,14 @@
 export const isRandom = (segment: string): boolean => {
   if (segment.length <= shortCommitLength || restateId.test(segment)) return false
   if (uuid.test(segment)) return true
-  const unreadable = segment.split(/%[\dA-F]{2}|[^A-Za-z\d]/).filter((part) => !readable.test(part))
+  const unreadable = segment.split(/%[\dA-F]{2}|[^A-Za-z\d]/).filter((part) => !isReadable(part))
   // In base64url, `-` and `_` can split a token into parts of which most look like words.
   if (segment.length >= 20 && unreadable.some((part) => /[a-z]/.test(part) && /[A-Z]/.test(part))) return true
   return unreadable.join('').length > shortCommitLength
 }
+
+/** Whether a text without separators is a number or a name. */
+export const isReadable = (part: string): boolean => readable.test(part)
 
 /** Replaces a secret segment. Its 32 bits of FNV-1a keep two addresses distinct, and are far too few to find a token. */
 export const maskSegment = (segment: string): string => {

@@ -4,12 +4,12 @@
  */
 
 import type { NameKind } from './names.ts'
-import { isRandom } from './path-segment.ts'
+import { isRandom, isReadable } from './path-segment.ts'
 
 /** Whether a value, without its quotes, is a secret under a name of this kind. */
 export const isSecretValue = (kind: NameKind, value: string): boolean => {
   if (state.test(value)) return false
-  if (kind === 'possible') return looksGenerated(value)
+  if (kind === 'possible') return looksGenerated(value) || looksLikePassword(value)
   if (kind === 'plural') return !amount.test(value)
   return kind !== 'method' || !plainWords.test(value) || looksGenerated(value)
 }
@@ -56,6 +56,17 @@ const looksGenerated = (value: string): boolean =>
   (value.match(/[\w+=.~-]{10}[\w+=.~-]*/g) ?? []).some(
     (word) => isRandom(word) || (/^[A-Za-z\d]+[=.]*$/.test(word) && /\d/.test(word) && /[A-Za-z]/.test(word)),
   )
+
+/** Has a word that meets the usual policy for passwords, and does not only join names and numbers, as `Vault/EU-west-1` does. */
+const looksLikePassword = (value: string): boolean =>
+  (value.match(/[^\s"'\\,;()<>[\]{}]{8}[^\s"'\\,;()<>[\]{}]*/g) ?? []).some(
+    (word) =>
+      characterKinds.filter((kind) => kind.test(word)).length >= 3 &&
+      word.split(/[-_./:=]/).some((part) => /[a-z]/i.test(part) && !isReadable(part)),
+  )
+
+/** Without `@`, which an email address has too. */
+const characterKinds = [/[a-z]/, /[A-Z]/, /\d/, /[!#$%&*+?^]/]
 
 /** The code, class or package that begins a wrapped error: `NoCredentialProviders: no valid…`, `crypto/bcrypt: …`, `ECONNREFUSED`. */
 const nestedError =
