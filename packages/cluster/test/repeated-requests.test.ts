@@ -5,8 +5,8 @@ import { actionsFor, toErrorRecord } from '@restate-preflight/core/host'
 import { expect, it, onTestFinished } from 'vitest'
 import { openHttpClient } from '../src/collectors/http-client.ts'
 
-/** A status, a status with its `Retry-After`, or a connection that is closed. */
-type Answer = number | readonly [status: number, retryAfter: string] | 'reset'
+/** A status, a status with its `Retry-After`, a connection that is closed, or no response. */
+type Answer = number | readonly [status: number, retryAfter: string] | 'reset' | 'hang'
 
 /** A catalog that gives these answers, and then repeats the last one. It also stands in for the Admin API. */
 const openCatalog = async (...answers: readonly Answer[]) => {
@@ -14,6 +14,7 @@ const openCatalog = async (...answers: readonly Answer[]) => {
   const server = createServer((request, response) => {
     const answer = answers[askedAt.length] ?? answers.at(-1) ?? 200
     askedAt.push(performance.now())
+    if (answer === 'hang') return
     if (answer === 'reset') return void request.socket.destroy()
     const [status, retryAfter] = typeof answer === 'number' ? [answer] : answer
     response
@@ -43,6 +44,11 @@ it.each<Answer>([503, 502, 500, 429, 'reset'])('repeats a request after a single
   const { url, client } = await openCatalog(answer, 200, answer, 200)
   expect(await client.json(url)).toEqual({ rows: [1] })
   expect(await client.get(url)).toMatchObject({ status: 200 })
+})
+
+it.each<Answer>(['hang', 'reset'])('keeps the status 504 if its repetitions end in a %s', async (answer) => {
+  const { url, client } = await openCatalog(504, answer)
+  expect(await client.get(url, { timeoutMs: 2_000 })).toMatchObject({ status: 504 })
 })
 
 it('repeats a query of the Admin API, unless Restate refuses it', async () => {

@@ -23,7 +23,7 @@ export const isTemporaryStatus = (status: number): boolean => [408, 429, 500, 50
 
 /**
  * Sends a request until it does not fail in passing. `Retry-After` lengthens a pause. If the next pause would end after the deadline, the
- * last response or error is the result.
+ * last response is the result, or else the last error: a repetition has less time, and must not lose a status that a check could judge.
  */
 export const repeatRequest = async <Reply extends Answered>(
   attempt: (leftMs: number) => Promise<Reply>,
@@ -31,14 +31,16 @@ export const repeatRequest = async <Reply extends Answered>(
 ): Promise<Reply> => {
   const endsAt = performance.now() + timeoutMs
   let leftMs = timeoutMs
-  for (const shortestMs of pausesMs) {
+  let answered: Promise<Reply> | undefined
+  for (let round = 0; ; round++) {
     const sent = attempt(leftMs)
     const outcome: Answered | { readonly error: unknown } = await sent.catch((error: unknown) => ({ error }))
+    if (!mayPass(outcome) || signal.aborted) return sent
+    if (!('error' in outcome)) answered = sent
     const askedMs = 'error' in outcome ? 0 : askedPauseMs(outcome.headers?.['retry-after'], Date.now())
-    const pauseMs = Math.max(shortestMs, askedMs)
+    const pauseMs = Math.max(pausesMs[round] ?? 0, askedMs)
     leftMs = Math.floor(endsAt - performance.now() - pauseMs)
-    if (!mayPass(outcome) || leftMs <= 0 || signal.aborted) return sent
+    if (round >= pausesMs.length || leftMs <= 0) return answered ?? sent
     await sleep(pauseMs, undefined, { signal }).catch(() => undefined)
   }
-  return attempt(leftMs)
 }
