@@ -209,8 +209,18 @@ describe('a rule whose catalog is down', () => {
     },
   )
 
+  it.for([
+    ['high', 0],
+    ['critical', 3],
+  ] as const)('with the severity %s and a waiver for high exits with %i', async ([severity, exitCode]) => {
+    await configureCatalog({}, { checks: { [rule.id]: severity } })
+    await run(`${waiveRule} --severity high`)
+    expect(await exitCodes('gate', 'pre-deploy')).toEqual([exitCode])
+  })
+
   it.for<[string, Partial<Check>, string]>([
     ['can forbid restarts', { messages: guard.messages }, waiveRule],
+    ['is only waived for milder findings', {}, `${waiveRule} --severity low`],
     [
       'is only waived for one finding',
       {},

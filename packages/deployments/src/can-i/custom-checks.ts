@@ -98,9 +98,9 @@ export const runCustomChecks = (
   const outcomes = judged.flatMap(({ planned, judgements }) =>
     judgements.map(({ outcome }) => ({ ...planned, outcome })),
   )
-  const missing = outcomes.flatMap(({ check, required, outcome }) =>
-    required && (outcome.kind === 'unknown' || outcome.kind === 'error')
-      ? { check: check.id, error: outcome.error, waiver: findResultWaiver(check, waivers) }
+  const missing = outcomes.flatMap(({ outcome, ...planned }) =>
+    planned.required && (outcome.kind === 'unknown' || outcome.kind === 'error')
+      ? { check: planned.check.id, error: outcome.error, waiver: findResultWaiver(planned, waivers) }
       : [],
   )
   return {

@@ -1,5 +1,5 @@
 import type { Check } from '@restate-preflight/core'
-import { isAboutStep, isCustomCheck } from '@restate-preflight/core/host'
+import { compareSeverity, isAboutStep, isCustomCheck } from '@restate-preflight/core/host'
 import type { JudgedCheck } from '../judge/judged-check.ts'
 import { canForbidRestarts } from '../select/plan.ts'
 import { waivedBy } from '../waive/cover.ts'
@@ -12,10 +12,15 @@ export const canWaiveResult = (check: Check): boolean =>
   isCustomCheck(check.id) && !canForbidRestarts(check) && !isAboutStep(check)
 
 /** The waiver that accepts a missing result of a check. A waiver with any limit does not, because the result could have exceeded it. */
-export const findResultWaiver = (check: Check, waivers: readonly Waiver[]): Waiver | undefined => {
+export const findResultWaiver = (
+  { check, severity = check.severity, messages = {} }: Pick<JudgedCheck, 'check' | 'severity' | 'messages'>,
+  waivers: readonly Waiver[],
+): Waiver | undefined => {
   if (!canWaiveResult(check)) return undefined
+  const usual = [severity, ...Object.values(messages)]
   return waivers
     .filter((one) => one.message === null && one.targets === null && one.maxMagnitude === null)
+    .filter((one) => usual.every((own) => compareSeverity(own, one.severity ?? own) <= 0))
     .toSorted((a, b) => Date.parse(b.expiresAt) - Date.parse(a.expiresAt))
     .find((waiver) => concernsCheck(waiver, check.id))
 }
@@ -23,11 +28,11 @@ export const findResultWaiver = (check: Check, waivers: readonly Waiver[]): Waiv
 /** Adds the waiver that accepts the missing result of a check, if there is one. */
 export const waiveResult = (
   report: CheckReport,
-  { check }: JudgedCheck,
+  judged: JudgedCheck,
   waivers: readonly Waiver[],
   scope: Report['scope'],
 ): CheckReport => {
   if (report.unknown.length === 0 && !isUnreached(report, scope)) return report
-  const waiver = findResultWaiver(check, waivers)
+  const waiver = findResultWaiver(judged, waivers)
   return waiver === undefined ? report : { ...report, waiver: waivedBy(waiver) }
 }

@@ -68,12 +68,12 @@ const useOf = (
 
 const matchesProblem = (waiver: Waiver, judged: readonly JudgedCheck[]): boolean =>
   judged.some(
-    ({ check, judgements, required }) =>
-      concernsCheck(waiver, check.id) &&
-      judgements.some(({ outcome }) =>
+    (one) =>
+      concernsCheck(waiver, one.check.id) &&
+      one.judgements.some(({ outcome }) =>
         outcome.kind === 'finding'
-          ? outcome.drafts.some(({ draft }) => covers(waiver, { ...draft, check: check.id }))
-          : required && outcome.kind !== 'pass' && findResultWaiver(check, [waiver]) !== undefined,
+          ? outcome.drafts.some(({ draft }) => covers(waiver, { ...draft, check: one.check.id }))
+          : one.required && outcome.kind !== 'pass' && findResultWaiver(one, [waiver]) !== undefined,
       ),
   )
 
