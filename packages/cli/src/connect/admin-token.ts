@@ -72,6 +72,12 @@ export const tokenVariables = (source: TokenSource): readonly string[] => {
   }
 }
 
+/** Whether Restate's CLI would use this Admin API. False if its files cannot be read. */
+export const isUrlOfCli = (url: string, shell: Shell): boolean => {
+  const ofCli = readable(shell, null)?.adminUrl
+  return ofCli !== undefined && plain(ofCli) === plain(url)
+}
+
 /** A cluster that the user has named does not depend on the files of another program. */
 const readable = (shell: Shell, named: string | null): RestateCli | undefined => {
   try {

@@ -1,5 +1,5 @@
 /** `gate` only uses a saved file of the cluster that the job names. */
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { formatNames } from '@restate-preflight/reporters/formats'
 import { beforeEach, expect, it, vi } from 'vitest'
 import { configFile, deploy, enterWorkspace, readReport, run, startCluster, writeJson } from './workspace.ts'
@@ -70,6 +70,24 @@ it.for([
       : { exitCode: 2, ran: [], stderr: expect.stringContaining('RP1019') },
   )
 })
+
+it.for([
+  ['RESTATE_ADMIN_URL=https://production.example.com/', 2],
+  ['RESTATE_ENVIRONMENT=production', 2],
+  ['RESTATE_ADMIN_URL=https://production.example.com --cluster staging', 0],
+  ['RESTATE_ADMIN_URL=https://staging.example.com', 0],
+  ['RESTATE_ENVIRONMENT=unknown', 0],
+] as const)(
+  "with configured clusters, a report of staging ends a job that points Restate's CLI with %s with %i",
+  async ([args, exitCode]) => {
+    const { addresses } = await startCluster({ nodes: 1 })
+    const adminUrl = 'https://production.example.com'
+    writeJson(configFile, { clusters: { staging: { addresses }, production: { adminUrl } } })
+    writeFileSync('config.toml', `[production]\nadmin_base_url = "${adminUrl}"`)
+    await run('check pre-deploy --cluster staging -o json=report.json')
+    expect(await deploy(`pre-deploy --report report.json ${setVariables(args)}`)).toMatchObject({ exitCode })
+  },
+)
 
 it.for([
   ['-n shop', 0],

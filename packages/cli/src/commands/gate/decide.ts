@@ -53,7 +53,7 @@ export const judgeSavedReport = async (
   { loaded, flags, prepared, policy }: GateRequest,
 ): Promise<Report> => {
   const saved = await readReport(file)
-  refuseOtherReport(saved, file, settings)
+  refuseOtherReport(saved, file, settings, loaded.config)
   const report = gateAgain(saved, policy, {
     plan: prepared.plan,
     hasHistory: findHistory(settings) !== null && needsHistory(policy),

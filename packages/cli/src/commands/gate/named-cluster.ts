@@ -1,21 +1,20 @@
 import { parseAddress, parseAdminUrl } from '@restate-preflight/cluster'
 import type { Settings } from '@restate-preflight/config'
-import { PreflightError } from '@restate-preflight/core'
+import { type Config, PreflightError } from '@restate-preflight/core'
 import type { Report } from '@restate-preflight/engine'
-import { ownShell } from '../../connect/admin-token.ts'
+import { isUrlOfCli, ownShell } from '../../connect/admin-token.ts'
 import { forDeployments, ofRestateCli } from '../../connect/for-deployments.ts'
 
-/** The variables with which a job selects the cluster of Restate's CLI. `RESTATE_ADMIN_URL` is already in the settings. */
-const cliVariables = ['RESTATE_HOST', 'RESTATE_ENVIRONMENT', 'RESTATE_PROFILE']
+/** The variables with which a job selects the cluster of Restate's CLI. */
+const cliVariables = ['RESTATE_ADMIN_URL', 'RESTATE_HOST', 'RESTATE_ENVIRONMENT', 'RESTATE_PROFILE']
 
 /**
  * Verifies that a saved report shows the cluster that a flag or a variable names. Only names and addresses are compared,
  * because the job that deploys often cannot reach the nodes.
  * @throws PreflightError RP1019
  */
-export const refuseOtherReport = (report: Report, file: string, given: Settings): void => {
-  const shell = ownShell()
-  const settings = cliVariables.some((name) => shell.env[name]) ? forDeployments(given, shell) : given
+export const refuseOtherReport = (report: Report, file: string, given: Settings, config: Config): void => {
+  const settings = withClusterOfCli(given, report.run.cluster, config)
   const { cluster } = settings
   const reported = report.run.cluster
   // A configuration that both jobs use can take the address of its cluster from a variable.
@@ -40,7 +39,22 @@ export const refuseOtherReport = (report: Report, file: string, given: Settings)
  */
 export const refuseOtherSnapshot = (report: Report, file: string, settings: Settings): void => {
   if (settings.clusterError === null)
-    refuseOtherReport({ ...report, run: { ...report.run, cluster: null } }, file, settings)
+    refuseOtherReport({ ...report, run: { ...report.run, cluster: null } }, file, settings, {})
+}
+
+/** The settings with the cluster that the variables of Restate's CLI select, unless the job names one in another way. */
+const withClusterOfCli = (given: Settings, reported: string | null, { clusters = {} }: Config): Settings => {
+  const shell = ownShell()
+  if (!cliVariables.some((name) => shell.env[name])) return given
+  if (given.clusterNames.length === 0) return forDeployments(given, shell)
+  if (namesCluster(given) || reported === null) return given
+  // Any other URL may be a load balancer of the reported cluster.
+  const meant = Object.entries(clusters).filter(([, { adminUrl }]) => adminUrl && isUrlOfCli(adminUrl, shell))
+  const [other] = meant
+  if (other === undefined || meant.some(([name]) => name === reported)) return given
+  const [cluster, { adminUrl = null }] = other
+  const origins = { ...given.origins, adminUrl: ofRestateCli }
+  return { ...given, cluster, adminUrl, addresses: [], usesKubernetes: false, origins }
 }
 
 const namesCluster = ({ origins }: Settings): boolean =>
