@@ -1,6 +1,6 @@
 import type { Settings } from '@restate-preflight/config'
 import { agree, list, PreflightError } from '@restate-preflight/core'
-import { nearestWord, shellWord } from '@restate-preflight/core/host'
+import { isServiceName, nearestWord } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { listReleasedServices, newServicePrefix } from '@restate-preflight/engine/parts'
 
@@ -30,7 +30,8 @@ export const reviewReleasedServices = (
   const known = new Set([...(registered ?? []), ...blamed])
   const unregistered = released.filter((name) => !(registered ?? blamed).includes(name))
   for (const name of unregistered)
-    if (!settings.services.includes(`${newServicePrefix}${name}`)) refuseMistake(name, known)
+    if (!isServiceName(name) || !settings.services.includes(`${newServicePrefix}${name}`))
+      refuseMistake(name, known)
   if (unregistered.length === 0) return null
   const names = list(unregistered)
   const is = agree(unregistered.length, 'is', 'are')
@@ -44,14 +45,16 @@ const refuseMistake = (name: string, known: ReadonlySet<string>): void => {
   const meant =
     others.find((other) => findStem(other) === findStem(service)) ??
     nearestWord(name, others, name.length < 8 ? 1 : 2)
-  if (meant === null && /^[^\s/]+$/.test(name)) return
+  if (meant === null && isServiceName(name)) return
   if (meant === null)
     throw new PreflightError(
       'RP1007',
       `Invalid name for --service: "${name}". Separate several names by commas.`,
     )
   throw new PreflightError('RP1007', `The service "${name}" is not registered. Did you mean "${meant}"?`, {
-    fix: `Correct the name. If it is a new service, pass --service ${shellWord(`${newServicePrefix}${name}`)}.`,
+    fix: isServiceName(name)
+      ? `Correct the name. If it is a new service, pass --service ${newServicePrefix}${name}.`
+      : 'Correct the name.',
   })
 }
 

@@ -2,6 +2,7 @@ import * as z from 'zod/mini'
 // `z.core` would add all translations of zod to the bundle.
 import { toDotPath } from 'zod/v4/core'
 import { hasAbility, releasesOfMinor } from '@restate-preflight/core/helpers'
+import { isServiceName } from '@restate-preflight/core/host'
 import { schemaMistakes } from './schema-mistakes.ts'
 
 /**
@@ -85,7 +86,7 @@ const issueText = (issue: z.core.$ZodIssue): string =>
     : `${toDotPath(issue.path)} is missing or invalid`
 
 const invalidNames = ({ name, handlers }: Service): readonly string[] => [
-  ...(/^(?:[a-z]|_[a-z\d])[\w.-]*$/i.test(name)
+  ...(isServiceName(name)
     ? []
     : [
         `the name of the service "${name}" must start with a letter, and have only letters, digits, underscores, dots and hyphens`,
