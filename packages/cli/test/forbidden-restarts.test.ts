@@ -16,7 +16,8 @@ it('puts a lost epoch before a more severe finding, and advises no restart until
   const damaged = lagging()
     .change(facts.epoch, (epoch) => epoch && { ...epoch, epoch: '0' }, '0')
     .change(facts.epoch, (epoch) => epoch && { ...epoch, current: { ...epoch.current, version: 0 } }, '1')
-  const [usual, report] = await Promise.all([judge(lagging().build()), judge(damaged.build())])
+  const lasting = { ...damaged.build(), rereads: [{ ...damaged.build(), dueAfterMs: 60_000 }] }
+  const [usual, report] = await Promise.all([judge(lagging().build()), judge(lasting)])
   expect(JSON.stringify(usual.findings)).toContain('restart it')
   expect(JSON.stringify(report.findings)).not.toContain('restart it')
   expect(report.findings.slice(0, 2)).toMatchObject([

@@ -71,7 +71,8 @@ const likenesses: Readonly<Record<ScenarioName, Likeness>> = {
   },
   // The recording was made with an earlier re-check.
   'partition-table-gap': { differs: ['summary/counted', 'summary/others'] },
-  'partition-table-overlap': {},
+  // Its recording ends before the refusal is confirmed, which changes the order of its two findings.
+  'partition-table-overlap': { differs: ['summary/counted'] },
   'envelope-regress': { sinceStep: 6, differs: ['summary/counted', 'summary/others'] },
   'epoch-undecodable': { sinceStep: 3 },
   'node-removed': {},

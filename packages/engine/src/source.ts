@@ -39,15 +39,17 @@ export interface CollectRequest {
   readonly signal: AbortSignal
 }
 
-/** A source that returns the snapshots of a recording in order, and then repeats the last one. */
+/** A source that returns the snapshots of a recording in order, and then repeats the last one. Each says how late it was read. */
 export const recordedSource = (recording: Recording): SnapshotSource => {
   const { rereads = [], previous } = recording
-  const snapshots = [recording, ...rereads.map((snapshot) => ({ ...snapshot, previous }))]
-  let next = 0
-  return {
-    live: false,
-    collect: async () => snapshots[Math.min(next++, snapshots.length - 1)] ?? recording,
-  }
+  const later = rereads.map((snapshot) => {
+    // A timer can fire a moment early.
+    const laterMs = Math.round((Date.parse(snapshot.takenAt) - Date.parse(recording.endedAt)) / 100) * 100
+    return { dueAfterMs: Math.max(laterMs, 0), ...snapshot, previous }
+  })
+  const snapshots = [recording, ...later]
+  const last = later.at(-1) ?? { ...recording, dueAfterMs: 0 }
+  return { live: false, collect: async () => snapshots.shift() ?? last }
 }
 
 /** A source whose snapshots contain an earlier snapshot for comparison. */

@@ -78,5 +78,6 @@ const snapshotFields = {
 const recording = objectOf({
   ...snapshotFields,
   rereads: optional(nullable(listOf(objectOf({ ...snapshotFields, dueAfterMs: optional(number) })))),
+  findingAgesMs: optional(tableOf(number)),
   capture: optional(objectOf({ tool: objectOf({ name: text, version: text }), leftOut: listOf(text) })),
 })

@@ -121,7 +121,7 @@ export const valuesOf = <Definition extends FactDefinition<unknown>>(
 
 /** The snapshot of a re-check. */
 interface Reread extends Snapshot {
-  /** When it was due, in milliseconds after the first snapshot. Only set if the run has left out an earlier re-check. */
+  /** When it was due, in milliseconds after the first snapshot. Often missing in the files of 0.2.0 and earlier. */
   readonly dueAfterMs?: number
 }
 
@@ -129,6 +129,8 @@ interface Reread extends Snapshot {
 export interface Recording extends Snapshot {
   /** In the order in which they were taken; missing if there was no re-check. */
   readonly rereads?: readonly Reread[]
+  /** For how many milliseconds the run had already seen all findings of a check, by its ID; missing if it did not wait. */
+  readonly findingAgesMs?: Readonly<Record<string, number>>
   /** How it was captured; missing in files of `check --save-snapshot`. */
   readonly capture?: CaptureNote
 }

@@ -217,6 +217,25 @@ describe('runChecks', () => {
     expect(replay.waits).toEqual([])
   })
 
+  it.each([
+    ['no re-check', 'off', 'unconfirmed'],
+    ['one quick re-check', 'findings', 'unconfirmed'],
+    ['all re-checks', 'all', 'confirmed'],
+  ] as const)('confirms no more than a recording with %s shows', async (_, mode, confirmation) => {
+    const checks = [young('test/certain', 0, 'high'), young('test/young', 6_000, 'critical')]
+    const live = await run(sourceOf(aged(9_000)).source, checks, mode)
+    const saved = parseRecording(JSON.stringify(live.recording), 'saved')
+    const rereads = saved.rereads?.map(({ dueAfterMs = 0, ...reread }) => ({
+      ...reread,
+      takenAt: new Date(Date.parse(saved.endedAt) + dueAfterMs).toISOString(),
+    }))
+    const ofEarlierRelease = { ...saved, ...(rereads && { rereads }) }
+    for (const recording of [saved, ofEarlierRelease]) {
+      const { report } = await run(recordedSource(recording), checks, 'all')
+      expect(report.findings).toContainEqual(expect.objectContaining({ check: 'test/young', confirmation }))
+    }
+  })
+
   it('reports an interrupted run as aborted', async () => {
     const controller = new AbortController()
     controller.abort()

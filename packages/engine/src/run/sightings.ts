@@ -1,5 +1,5 @@
 import { type Fact, facts, type FindingDraft, type Snapshot } from '@restate-preflight/core'
-import { errorKind, factOf } from '@restate-preflight/core/host'
+import { errorKind, factOf, type Recording } from '@restate-preflight/core/host'
 import { isSameFinding } from './confirm/same-finding.ts'
 import { listFoundDrafts, type FoundDraft, type JudgedPlan } from '../judge/judge.ts'
 
@@ -7,6 +7,7 @@ import { listFoundDrafts, type FoundDraft, type JudgedPlan } from '../judge/judg
 export type Sightings = ReadonlyMap<FindingDraft, Sighting>
 
 interface Sighting {
+  readonly check: string
   /** Check, message and target. There can be several findings with the same place. */
   readonly place: string
   readonly sinceMs: number
@@ -23,7 +24,7 @@ export const sightingsAfter = (
     listFoundDrafts(judged).map(({ planned: { check }, target, draft }) => {
       const place = `${check.id} ${draft.message} ${target.kind} ${target.id}`
       const same = earlier.get(place)?.find(([was]) => isSameFinding(check, was, draft))
-      return [draft, { place, sinceMs: same?.[1].sinceMs ?? Date.parse(endedAt) }]
+      return [draft, { check: check.id, place, sinceMs: same?.[1].sinceMs ?? Date.parse(endedAt) }]
     }),
   )
 }
@@ -32,12 +33,28 @@ export const sightingsAfter = (
  * How long a finding has existed, in milliseconds: over several snapshots, or as long as one snapshot waited for its silent node. Only
  * the checked node counts, because a check may also have read answers of nodes that are about to change.
  */
-export const ageMs = ({ target, draft }: FoundDraft, snapshot: Snapshot, sightings: Sightings): number => {
+export const ageMs = (
+  { planned, target, draft }: FoundDraft,
+  snapshot: Recording,
+  sightings: Sightings,
+): number => {
   const endedMs = Date.parse(snapshot.endedAt)
   const silences = draft.evidence
     .filter(({ subject }) => target.kind === 'node' && subject === target.id)
     .map(({ fact, subject }) => waitedInVainMs(snapshot.facts[fact]?.[subject]) ?? 0)
-  return Math.max(0, endedMs - (sightings.get(draft)?.sinceMs ?? endedMs), ...silences)
+  const recordedMs = snapshot.findingAgesMs?.[planned.check.id] ?? 0
+  return Math.max(recordedMs, endedMs - (sightings.get(draft)?.sinceMs ?? endedMs), ...silences)
+}
+
+/** Adds the ages of the findings to a snapshot that is saved without the reads before it. */
+export const withFindingAges = (snapshot: Snapshot, sightings: Sightings): Recording => {
+  const ages = [...Map.groupBy(sightings.values(), ({ check }) => check)]
+    .map(([check, all]) => {
+      const sinceMs = all.reduce((latest, one) => Math.max(latest, one.sinceMs), 0)
+      return [check, Date.parse(snapshot.endedAt) - sinceMs] as const
+    })
+    .filter(([, ms]) => ms > 0)
+  return ages.length === 0 ? snapshot : { ...snapshot, findingAgesMs: Object.fromEntries(ages) }
 }
 
 /** The nodes for which a snapshot has waited in vain for at least this time, so that a run usually waits for a hung node only once. */

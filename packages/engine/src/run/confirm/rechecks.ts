@@ -34,7 +34,7 @@ export interface TrackedFinding extends FoundDraft {
 
 export interface Recheck {
   readonly snapshot: NonNullable<Recording['rereads']>[number]
-  /** When it was due, in milliseconds after the first snapshot. A recording is judged by this time, not by its timestamps. */
+  /** The time in the schedule for which it stands, in milliseconds after the first snapshot. */
   readonly afterMs: number
 }
 
@@ -58,9 +58,10 @@ export const startConfirming = (
 
 /** A finding that a re-check shows to be over is transient. One that is still there after its time is confirmed. */
 export const afterRecheck = (before: Confirming, recheck: Recheck): Confirming => {
-  const afterMs = Math.max(recheck.afterMs, recheck.snapshot.dueAfterMs ?? 0)
-  const hasSkipped = timesLeft(before).some((ms) => ms < afterMs)
-  const snapshot = hasSkipped ? { ...recheck.snapshot, dueAfterMs: afterMs } : recheck.snapshot
+  // A recording may only have an earlier snapshot, which can end a finding, but not confirm it.
+  const { dueAfterMs = recheck.afterMs } = recheck.snapshot
+  const snapshot = { ...recheck.snapshot, dueAfterMs }
+  const afterMs = Math.max(recheck.afterMs, dueAfterMs)
   const due = new Set(dueAt(before, afterMs))
   const plan = [...new Set([...due].map(({ planned }) => planned))]
   const outcomes = outcomesOf(plan, snapshot)
@@ -73,12 +74,12 @@ export const afterRecheck = (before: Confirming, recheck: Recheck): Confirming =
       compare(planned.check, draft, all.get(planned)?.get(keyOf(target))),
     )
     if (seen === 'gone' && assumed !== 'there') return { ...finding, state: 'transient' }
-    return seen === 'there' && afterMs >= planned.check.settleMs
+    return seen === 'there' && dueAfterMs >= planned.check.settleMs
       ? { ...finding, state: 'confirmed' }
       : finding
   })
   const after = { ...before, findings, rechecks: [...before.rechecks, { snapshot, afterMs }] }
-  return countUndecided(after) === 0 ? after : judgeUndecidedAgain(after, afterMs)
+  return countUndecided(after) === 0 ? after : judgeUndecidedAgain(after, dueAfterMs)
 }
 
 /** The findings that are still there. One that only shows an outage is among them while no other explains it. */
@@ -166,7 +167,7 @@ const compare = (
 const judgeUndecidedAgain = (before: Confirming, ageMs: number): Confirming => {
   const others = before.rechecks
     .filter((recheck) => isRefreshed(before.snapshot, recheck.snapshot))
-    .map((recheck) => ({ snapshot: recheck.snapshot, isConclusive: recheck.afterMs >= stuckAfterMs }))
+    .map(({ snapshot }) => ({ snapshot, isConclusive: (snapshot.dueAfterMs ?? 0) >= stuckAfterMs }))
   const plan = before.judged
     .filter(({ judgements }) => judgements.some(isUndecided))
     .map(({ planned }) => planned)

@@ -4,7 +4,7 @@ import { confirmedChecks } from '../confirm/rechecks.ts'
 import { recheckRead, type RecheckProgress } from '../confirm/confirm.ts'
 import { type Decide, done, type Next } from '../../drive/decide.ts'
 import type { ConfirmedOutcome, JudgedCheck } from '../../judge/judged-check.ts'
-import { silentNodes } from '../sightings.ts'
+import { silentNodes, withFindingAges } from '../sightings.ts'
 import { briefReadBefore } from './brief-reads.ts'
 import { fullRequest, pollRequest } from './requests.ts'
 import { firstRule, type RuleInput, type RunStep, settleLeftMs } from './rules.ts'
@@ -86,9 +86,10 @@ const carryOut = (step: RunStep, input: RuleInput): Next<RunFindings, RunProgres
 const observed = (situation: RunSituation, checks: readonly JudgedCheck[]): RunFindings => {
   const { snapshot, lifecycle, read, rechecks } = situation
   // Costly facts are large, so they are only saved if they have shown a cause.
-  const first = checks.some(({ onlyInOutage }) => onlyInOutage)
+  const saved = checks.some(({ onlyInOutage }) => onlyInOutage)
     ? withFurtherFacts(read.snapshot, situation)
     : read.snapshot
+  const first = withFindingAges(saved, situation.sightings)
   return { snapshot, lifecycle, checks, read, first, rereads: rechecks.map((recheck) => recheck.snapshot) }
 }
 

@@ -2,7 +2,8 @@ import { defineCheck, facts, type Check, type Snapshot } from '@restate-prefligh
 import { clusterBuilder, seeingDead, testTime, type ClusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { runChecks } from '../run.ts'
-import type { CollectRequest } from '../../source.ts'
+import { run as runOn } from '../../../test/runs.ts'
+import { type CollectRequest, recordedSource } from '../../source.ts'
 
 /** Reports every node that started less than a minute ago, like checks that fail while leaders change. */
 const settledNode: Check = defineCheck({
@@ -69,7 +70,7 @@ const run = async (
   const requests: CollectRequest[] = []
   const now = () => Date.parse(testTime) + elapsedMs
   const at = () => new Date(now()).toISOString()
-  const { report } = await runChecks({
+  const { report, recording } = await runChecks({
     source: {
       live: true,
       collect: async (request) => {
@@ -96,7 +97,7 @@ const run = async (
     },
     onSettling: (what) => awaited.push(what),
   })
-  return { report, awaited, elapsedMs, requests }
+  return { report, recording, awaited, elapsedMs, requests }
 }
 
 describe('a cluster that has just changed', () => {
@@ -114,6 +115,13 @@ describe('a cluster that has just changed', () => {
       verdict: 'failing',
       findings: [{ severity: 'critical', confirmation: 'confirmed', note: null }],
     })
+  })
+
+  it('saves that a finding has lasted while it waited', async () => {
+    const { recording } = await run(() => startedAgo(5)(0), [settledNode], 10_000)
+    expect(recording.rereads).toBeUndefined()
+    const { report } = await runOn(recordedSource(recording), [settledNode])
+    expect(report.findings).toMatchObject([{ confirmation: 'confirmed' }])
   })
 
   it('is judged at once with a time to settle of 0', async () => {
