@@ -31,8 +31,8 @@ if (Number.parseInt(process.versions.node) < 26)
   fail(1, `set-up: this needs Node.js 26 or later, and has ${process.versions.node}.`)
 
 const args = process.argv.slice(2)
-const cliAt = args.indexOf('--cli')
-if (cliAt >= 0) env.PREFLIGHT_CLI = args.splice(cliAt, 2)[1]
+for (const [flag, variable] of Object.entries({ '--cli': 'PREFLIGHT_CLI', '--against': 'EARLIER_PACKAGE' }))
+  if (args.includes(flag)) env[variable] = args.splice(args.indexOf(flag), 2)[1]
 const { task, options } = choose(args.filter((arg) => arg !== '--no-build'))
 if (!args.includes('--no-build')) {
   await install()
@@ -62,6 +62,11 @@ function usageOf(name, group) {
     ...Object.entries(group).map(([member, { about }]) => `  ${member.padEnd(width)}  ${about}`),
     '',
     '--no-build skips the installation and the build. --cli runs the bin script of another build.',
+    ...(name === 'bench'
+      ? [
+          '--against FILE also measures the package file of an earlier release, and fails if this build is slower or larger.',
+        ]
+      : []),
     'Each script in e2e/bench/ and e2e/proofs/ starts with its options.',
   ].join('\n')
 }

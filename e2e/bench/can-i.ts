@@ -1,58 +1,38 @@
-/**
- * Measures `can-i restart` with a history, on three nodes with 24 partitions. `npm run bench -- can-i [--against FILE]` compares it with
- * itself without a history, and with that package file. They alternate, and the ratio of their medians counts.
- */
+/** Measures `can-i restart` on three nodes with 24 partitions, with a history and without one. `npm run bench -- can-i`. */
 import { mkdtempDisposable } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { parseArgs } from 'node:util'
 import { startCluster } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
-import { buildsToCompare, inTurn, medians } from './goals/compare-builds.ts'
-import { type Figure, printFigures } from './goals/goals.ts'
+import { buildsToCompare, measureInTurn } from './goals/compare-builds.ts'
+import { printFigures } from './goals/goals.ts'
 
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 15)
 
 await using folder = await mkdtempDisposable(join(tmpdir(), 'bench-can-i-'))
-const { against } = parseArgs({ options: { against: { type: 'string' } } }).values
-const [own = '', ...earlier] = await buildsToCompare(against, folder.path)
+const builds = await buildsToCompare()
 
 await using cluster = await startCluster({ driver: 'processes', nodes: 3 })
 await cluster.provision({ partitions: 24 })
 await cluster.waitUntilServing()
 
-/** A build, and the folder in which it looks for its history. */
-type Setup = readonly [build: string, state: string]
-
-const measureMs = async ([build, state]: Setup, ...args: readonly string[]): Promise<number> => {
-  const env = { NODE_COMPILE_CACHE: folder.path, XDG_STATE_HOME: join(folder.path, state) }
-  const command = [build, ...args, '-s', cluster.node('n1').address]
-  return (await execa(process.execPath, command, { env, timeout: 180_000 })).durationMs
+/** Each build has its own histories, because it may not read those of the other. */
+const measureSeconds = async (build: string, history: string, args: string): Promise<number> => {
+  const state = join(folder.path, `${history}-${builds.indexOf(build)}`)
+  const env = { NODE_COMPILE_CACHE: folder.path, XDG_STATE_HOME: state }
+  const command = [build, ...args.split(' '), '-s', cluster.node('n1').address]
+  return (await execa(process.execPath, command, { env, timeout: 180_000 })).durationMs / 1_000
 }
 
-await measureMs(
-  [own, 'recorded'],
-  'check',
-  'audit',
-  '--record',
-  '--fail-on',
-  'never',
-  '--fail-on-unknown',
-  'never',
+for (const build of builds)
+  await measureSeconds(build, 'recorded', 'check audit --record --fail-on never --fail-on-unknown never')
+const question = 'can-i restart n2 --wait 2m'
+const { withHistory, without } = await measureInTurn(builds, rounds, async (build) => ({
+  withHistory: await measureSeconds(build, 'recorded', question),
+  without: await measureSeconds(build, 'empty', question),
+}))
+printFigures(
+  { figure: 'seconds with a history', ...withHistory },
+  { figure: 'seconds without a history', ...without },
+  { figure: 'with a history ÷ without', value: withHistory.value / without.value, goal: 1.1 },
 )
-const setups: readonly Setup[] = [
-  [own, 'recorded'],
-  [own, 'empty'],
-  ...earlier.map((build): Setup => [build, 'recorded']),
-]
-const runRound = (): Promise<readonly number[]> =>
-  inTurn(setups, (setup) => measureMs(setup, 'can-i', 'restart', 'n2', '--wait', '2m'))
-// The first round fills the caches.
-await runRound()
-const [withHistory = NaN, without = NaN, before] = await medians(rounds, runRound)
-
-console.log(`Medians of ${rounds}: can-i restart takes ${withHistory.toFixed(0)} ms with a history.`)
-const figures: Figure[] = [{ figure: 'with a history ÷ without', value: withHistory / without, goal: 1.1 }]
-if (before !== undefined)
-  figures.push({ figure: 'with a history ÷ earlier package', value: withHistory / before, goal: 1.1 })
-printFigures(...figures)

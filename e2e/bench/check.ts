@@ -1,8 +1,8 @@
 /**
  * Compares a whole `check` with the commands of Restate's tools that show the same facts, on a cluster of three nodes, first empty and then
  * with two calls a second. It also compares `--version` with the start of Node.js. They alternate, and the ratio of their medians counts,
- * because the load of the machine varies. `npm run bench -- check [--against FILE]` needs Linux, hyperfine and curl. It exits with 1 if a
- * figure is over 15% worse than that of this package file. This build then runs twice in each round, which shows the noise.
+ * because the load of the machine varies. `npm run bench -- check` needs Linux, hyperfine and curl. With `--against`, this build runs twice
+ * in each round, which shows the noise.
  * As root, it also measures with a round trip of 100 ms. `--distance` runs only that part.
  */
 import { mkdtempDisposable, readFile } from 'node:fs/promises'
@@ -29,10 +29,8 @@ if (whyNoDistance === undefined) enterOwnNetwork()
 else console.log(`SKIPPED the rows with a delay: ${whyNoDistance}`)
 
 await using folder = await mkdtempDisposable(join(tmpdir(), 'bench-check-'))
-const { against, distance } = parseArgs({
-  options: { against: { type: 'string' }, distance: { type: 'boolean', default: false } },
-}).values
-const builds = await buildsToCompare(against, folder.path)
+const { distance } = parseArgs({ options: { distance: { type: 'boolean', default: false } } }).values
+const builds = await buildsToCompare()
 
 /** The cache of compiled code starts empty, so that earlier runs do not affect the result. */
 const run = (file: string, ...args: readonly string[]) =>

@@ -4,9 +4,9 @@
  *
  *   npm run bench -- commands [--seed N] [--rounds N] [--only TEXT,…]
  *
- * It needs Linux. The exit code is 1 if a command gives another answer than expected, or if a figure is clearly worse than its goal and its record.
+ * It needs Linux.
  */
-import { mkdtempDisposable, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtempDisposable, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -14,12 +14,14 @@ import type { Report } from '@restate-preflight/engine'
 import { runCli } from '@restate-preflight/local-cluster/harness'
 import { uniformFloat64 } from 'pure-rand/distribution/uniformFloat64'
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus'
-import { type Cost, measureLine } from './commands/cost.ts'
+import { type Cost, measureLine, type Place } from './commands/cost.ts'
 import { listFiles, listLines } from './commands/lines.ts'
 import { measurePages } from './commands/pages.ts'
-import { writePast } from './commands/past.ts'
+import { copyPast, writePast } from './commands/past.ts'
 import { startSite } from './commands/site.ts'
-import { printFigures } from './goals/goals.ts'
+import { buildsToCompare } from './goals/compare-builds.ts'
+import { type Figure, isRegression, printFigures } from './goals/goals.ts'
+import { listUsage, type Usage } from './goals/usage.ts'
 
 type Costs = ReadonlyMap<string, Cost>
 
@@ -31,6 +33,7 @@ const { values: options } = parseArgs({
   },
 })
 const rounds = Number(options.rounds)
+const builds = await buildsToCompare()
 const isChosen = (name: string): boolean => options.only.split(',').some((text) => name.includes(text))
 
 const measureSize = async (scale: number, days: number): Promise<Costs> => {
@@ -38,23 +41,31 @@ const measureSize = async (scale: number, days: number): Promise<Costs> => {
   const random = (): number => uniformFloat64(generator)
   await using folder = await mkdtempDisposable(join(tmpdir(), 'bench-commands-'))
   await using site = await startSite(scale, random)
-  const cwd = folder.path
   const config = {
     clusters: { shop: { addresses: site.cluster.addresses } },
     history: { file: 'history.db' },
   }
   const files = { ...listFiles(scale), 'restate-preflight.config.json': JSON.stringify(config) }
-  for (const [name, text] of Object.entries(files)) await writeFile(join(cwd, name), text)
-  const first = 'check --cluster shop -o json --save-snapshot snapshot.json'.split(' ')
-  const report = JSON.parse((await runCli(first, { cwd })).stdout) as Report
-  const run = await writePast(join(cwd, 'history.db'), report, days, random)
+  const places: Place[] = []
+  let run = ''
+  for (const [index, build] of builds.entries()) {
+    const cwd = join(folder.path, String(index))
+    await mkdir(cwd)
+    for (const [name, text] of Object.entries(files)) await writeFile(join(cwd, name), text)
+    const first = 'check --cluster shop -o json --save-snapshot snapshot.json'.split(' ')
+    const { stdout } = await runCli(index === 0 ? first : [...first, '--record'], { build, cwd })
+    const history = join(cwd, 'history.db')
+    if (index === 0) run = await writePast(history, JSON.parse(stdout) as Report, days, random)
+    else copyPast(join(folder.path, '0', 'history.db'), history)
+    places.push({ build, cwd })
+  }
 
   const costs = new Map<string, Cost>()
   for (const line of listLines(site, `${days}d`, run)) {
     const { args, name = args.split(' -')[0] ?? '' } = line
-    if (isChosen(name)) costs.set(name, await measureLine(line, cwd, line.isLong === true ? 1 : rounds))
+    if (isChosen(name)) costs.set(name, await measureLine(line, places, line.isLong === true ? 1 : rounds))
   }
-  return isChosen('page') ? new Map([...costs, ...(await measurePages(cwd, `${days}d`, rounds))]) : costs
+  return isChosen('page') ? new Map([...costs, ...(await measurePages(places, `${days}d`, rounds))]) : costs
 }
 
 const printTable = (usual: Costs, large: Costs): void => {
@@ -62,32 +73,31 @@ const printTable = (usual: Costs, large: Costs): void => {
   console.log('| --- | --: | --: | --: | --: | --: |')
   for (const [name, small] of usual) {
     const both = [small, large.get(name) ?? small] as const
-    const show = (field: keyof Cost, digits: number): string =>
-      both.flatMap((cost) => cost[field]?.toFixed(digits) ?? []).join(' / ')
-    const ratio = (both[1].cpuSeconds / small.cpuSeconds).toFixed(1)
-    const cells = [
-      show('seconds', 2),
-      show('cpuSeconds', 2),
-      ratio,
-      show('megabytes', 0),
-      show('peerSeconds', 2),
-    ]
+    const show = (field: keyof Usage, digits: number): string =>
+      both.map((cost) => cost[field].value.toFixed(digits)).join(' / ')
+    const ratio = (both[1].cpuSeconds.value / small.cpuSeconds.value).toFixed(1)
+    const peer = both.flatMap(({ peerSeconds }) => peerSeconds?.toFixed(2) ?? []).join(' / ')
+    const cells = [show('seconds', 2), show('cpuSeconds', 2), ratio, show('megabytes', 0), peer]
     console.log(`| ${[name, ...cells].join(' | ')} |`)
   }
 }
 
-/** The recorded ratios of CPU time that miss their goal. */
-const missed: Readonly<Record<string, number>> = { trend: 3.3, 'page: cluster': 3.7 }
+/** Only the figures that clearly differ from those of the earlier package, because there are hundreds. */
+const printChanges = (size: string, costs: Costs): void => {
+  const figures = [...costs].flatMap(([name, cost]) => listUsage(`${name}, ${size}`, cost))
+  const isGain = ({ value, earlier, noise = 0 }: Figure): boolean =>
+    earlier != null && value < earlier / 2 - noise
+  printFigures(...figures.filter((figure) => isRegression(figure) || isGain(figure)))
+}
 
 const printGoals = (large: Costs): void => {
-  const cpuOf = (name: string): number => large.get(name)?.cpuSeconds ?? NaN
-  const megabytesOf = (name: string): number => large.get(name)?.megabytes ?? NaN
+  const cpuOf = (name: string): number => large.get(name)?.cpuSeconds.value ?? NaN
+  const megabytesOf = (name: string): number => large.get(name)?.megabytes.value ?? NaN
   const periods = ['trend', 'page: cluster', 'page: service', 'page: metadata store'].flatMap((name) =>
     Object.entries({ 'CPU time': cpuOf, memory: megabytesOf }).map(([unit, read]) => ({
       figure: `${name}, a year ÷ a day, ${unit}`,
       value: read(`${name}, everything`) / read(`${name}, a day`),
       goal: 2,
-      recorded: (unit === 'CPU time' && missed[name]) || 2,
     })),
   )
   const parts = cpuOf('check --from, with findings') + cpuOf('check --from, with waivers')
@@ -103,7 +113,6 @@ const printGoals = (large: Costs): void => {
       figure: 'calls of one handler ÷ all',
       value: cpuOf('calls Service0/add') / cpuOf('calls'),
       goal: 0.33,
-      recorded: 0.43,
     },
     { figure: 'MB of serve', value: Math.max(...pages.map(megabytesOf)), goal: 512 },
   ]
@@ -115,3 +124,5 @@ const large = await measureSize(10, 365)
 printTable(usual, large)
 console.log()
 printGoals(large)
+printChanges('usual', usual)
+printChanges('large', large)

@@ -1,6 +1,6 @@
 /**
  * Measures `can-i configure` with files of 100 settings, and counts how often it runs the server.
- * `npm run bench -- configure`; exit code 1 if an answer is wrong, or takes more than 10 s.
+ * `npm run bench -- configure`.
  */
 import assert from 'node:assert/strict'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
@@ -9,8 +9,10 @@ import { join } from 'node:path'
 import { defaultVersion, serverBinary } from '@restate-preflight/local-cluster'
 import { runCli } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
+import { buildsToCompare, measureInTurn } from './goals/compare-builds.ts'
 import { printFigures } from './goals/goals.ts'
 
+const builds = await buildsToCompare()
 const server = serverBinary(defaultVersion)
 
 await using cleanup = new AsyncDisposableStack()
@@ -48,10 +50,12 @@ for (const [title, mistakes, change] of cases) {
       .map((line, index) => (mistakes > 0 && index % (100 / mistakes) === 0 ? change(line) : line))
       .join('\n'),
   )
-  await writeFile(runs, '')
-  const args = ['can-i', 'configure', file, '--server', counter, '-o', 'json']
-  const { stdout, durationMs } = await runCli(args, { cwd: folder })
-  assert.equal((JSON.parse(stdout) as { readonly blockers: readonly unknown[] }).blockers.length, mistakes)
-  const figure = `${title}, seconds for ${(await readFile(runs)).length} runs of the server`
-  printFigures({ figure, value: durationMs / 1_000, goal: 10 })
+  const { seconds, starts } = await measureInTurn(builds, 3, async (build) => {
+    await writeFile(runs, '')
+    const args = ['can-i', 'configure', file, '--server', counter, '-o', 'json']
+    const { stdout, durationMs } = await runCli(args, { build, cwd: folder })
+    assert.equal((JSON.parse(stdout) as { readonly blockers: readonly unknown[] }).blockers.length, mistakes)
+    return { seconds: durationMs / 1_000, starts: (await readFile(runs)).length }
+  })
+  printFigures({ figure: `${title}, seconds for ${starts.value} runs of the server`, ...seconds, goal: 10 })
 }

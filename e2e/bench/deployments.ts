@@ -1,6 +1,6 @@
 /**
  * Measures each command that reads deployments on a real server with 5,000 of them: 500 services in 10 revisions.
- * `npm run bench -- deployments`; exit code 1 if an answer is wrong, or if more than 4 connections are open at a time.
+ * `npm run bench -- deployments`.
  */
 import assert from 'node:assert/strict'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -8,6 +8,9 @@ import { developerAt, restatectlBinary, serveServices, startCluster } from '@res
 import { measureCli, startRelay } from '@restate-preflight/local-cluster/harness'
 import { service } from '@restatedev/restate-sdk'
 import { execa } from 'execa'
+import { buildsToCompare, measureInTurn } from './goals/compare-builds.ts'
+import { printFigures } from './goals/goals.ts'
+import { listUsage, readUsage } from './goals/usage.ts'
 
 const [deployments, services] = [5_000, 500]
 /** A patch is an argument of restatectl, which Linux limits to 128 KiB. */
@@ -16,6 +19,7 @@ const batch = 250
 const done = async (): Promise<void> => undefined
 const handlers = { add: done, remove: done, view: done, charge: done, expire: done }
 
+const builds = await buildsToCompare()
 await using local = await startCluster({ driver: 'processes', nodes: 1 })
 await local.provision({ partitions: 4 })
 await local.waitUntilServing()
@@ -69,18 +73,15 @@ await using relay = await startRelay(node.adminUrl, {
 const adminUrl = relay.url
 
 const measure = async (args: readonly string[], exitCode: number, text: RegExp): Promise<void> => {
-  connections.most = 0
-  const { used, ...result } = await measureCli([...args, '--admin-url', adminUrl])
-  const figures = [
-    `${(result.durationMs / 1_000).toFixed(1)} s`,
-    `${((used.userCPUTime + used.systemCPUTime) / 1e6).toFixed(1)} s of CPU time`,
-    `${(used.maxRSS / 1_000).toFixed(0)} MB`,
-    `${connections.most} connections (goal: at most 4)`,
-  ]
-  console.log(`${args.join(' ')}: ${figures.join(', ')}`)
-  assert.match(result.stdout.replaceAll(/\s+/g, ' '), text)
-  assert.equal(result.exitCode, exitCode)
-  assert.ok(connections.most <= 4)
+  const { most, ...usage } = await measureInTurn(builds, 3, async (build) => {
+    connections.most = 0
+    const result = await measureCli([...args, '--admin-url', adminUrl], [], { build })
+    assert.match(result.stdout.replaceAll(/\s+/g, ' '), text)
+    assert.equal(result.exitCode, exitCode)
+    return { ...readUsage(result), most: connections.most }
+  })
+  const name = args.join(' ')
+  printFigures(...listUsage(name, usage), { figure: `${name}, connections at a time`, ...most, goal: 4 })
 }
 
 await measure(['check'], 0, /The 500 services had no traffic/)

@@ -1,6 +1,6 @@
 /**
  * Measures `check` on one real node, with a custom rule that reports as many high findings as the limit allows.
- * `npm run bench -- findings`; exit code 1 if a finding is lost.
+ * `npm run bench -- findings`.
  */
 import assert from 'node:assert/strict'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
@@ -8,7 +8,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { startCluster } from '@restate-preflight/local-cluster'
 import { measureCli } from '@restate-preflight/local-cluster/harness'
+import { buildsToCompare, measureInTurn } from './goals/compare-builds.ts'
+import { printFigures } from './goals/goals.ts'
+import { listUsage, readUsage } from './goals/usage.ts'
 
+const builds = await buildsToCompare()
 await using cleanup = new AsyncDisposableStack()
 const folder = cleanup.adopt(await mkdtemp(join(tmpdir(), 'preflight-findings-')), (path) =>
   rm(path, { recursive: true }),
@@ -31,30 +35,21 @@ await using local = await startCluster({ driver: 'processes', nodes: 1 })
 await local.provision({ partitions: 4 })
 await local.waitUntilServing()
 
-const record = ['--record', '--history', join(folder, 'history.db')]
 const cases = {
   terminal: [],
   HTML: ['-o', 'html'],
   Markdown: ['-o', 'markdown'],
-  'first recorded run': record,
-  'second recorded run': record,
+  'first recorded run': ['--record'],
+  'second recorded run': ['--record'],
 }
-for (const [title, args] of Object.entries(cases)) {
-  const { used, durationMs, stdout, exitCode } = await measureCli([
-    'check',
-    '-s',
-    local.node('n1').address,
-    '--config',
-    config,
-    ...args,
-  ])
-  const figures = [
-    `${(durationMs / 1_000).toFixed(1)} s`,
-    `${((used.userCPUTime + used.systemCPUTime) / 1e6).toFixed(1)} s of CPU time`,
-    `${(used.maxRSS / 1_000).toFixed(0)} MB`,
-    `${(stdout.length / 1_000).toFixed(0)} kB of output`,
-  ]
-  console.log(`${title}: ${figures.join(', ')}`)
-  assert.equal(exitCode, 1)
-  assert.match(stdout, /10,?000 high findings/)
+for (const [title, flags] of Object.entries(cases)) {
+  const { kilobytes, ...usage } = await measureInTurn(builds, 1, async (build) => {
+    const args = ['check', '-s', local.node('n1').address, '--config', config, ...flags]
+    const env = { XDG_STATE_HOME: join(folder, `state-${builds.indexOf(build)}`) }
+    const result = await measureCli(args, [], { build, env })
+    assert.equal(result.exitCode, 1)
+    assert.match(result.stdout, /10,?000 high findings/)
+    return { ...readUsage(result), kilobytes: result.stdout.length / 1_000 }
+  })
+  printFigures(...listUsage(title, usage), { figure: `${title}, kB of output`, ...kilobytes, noise: 1 })
 }

@@ -2,7 +2,7 @@
  * Measures how much space 14 days of one cluster take at one run a minute. The runs of one hour are real: a cluster with three nodes and 24
  * partitions executes calls while it is checked 59 times and audited once. They are recorded again for each hour.
  *
- *   npm run bench -- history      in SQLite and in PostgreSQL; exit code 1 above 30 MB
+ *   npm run bench -- history      in SQLite and in PostgreSQL
  */
 import { randomUUID } from 'node:crypto'
 import { mkdtemp, readFile, rm, stat } from 'node:fs/promises'

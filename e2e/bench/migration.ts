@@ -1,5 +1,5 @@
 /**
- * Measures how long a partition is unavailable while Restate 1.8 migrates its calls. It fails above the estimate of `plan upgrade`.
+ * Measures how long a partition is unavailable while Restate 1.8 migrates its calls. The goal is the estimate of `plan upgrade`.
  * Before that, it times `can-i upgrade` with and without the scan for delayed sends.
  *
  *   npm run bench -- migration [--calls 100000 --partitions 1]

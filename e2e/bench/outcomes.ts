@@ -7,8 +7,7 @@
  *   npm run bench -- outcomes [--calls 1000000 --rounds 5 --data DIR]
  *
  * Making the calls takes most of the time. With `--data`, the servers keep them in this folder, and the next run only adds the missing calls.
- * The record is for a run that makes all calls. With stored calls, checks of the smaller server are cheaper, so the ratio exceeds it.
- * The exit code is 1 after a regression.
+ * With stored calls, checks of the smaller server are cheaper, so the ratio is higher.
  */
 import { resolve } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -20,11 +19,12 @@ import {
   type LocalNode,
   startCluster,
 } from '@restate-preflight/local-cluster'
-import { runCli } from '@restate-preflight/local-cluster/harness'
-import { printFigures } from './goals/goals.ts'
+import { cliPath, runCli } from '@restate-preflight/local-cluster/harness'
+import { buildsToCompare, compared, median } from './goals/compare-builds.ts'
+import { type Comparison, printFigures } from './goals/goals.ts'
 import { type Cost, costOf } from './outcomes/cost.ts'
 import { complete, serveLoad } from './outcomes/load.ts'
-import { check, median } from './services/measure.ts'
+import { check } from './services/measure.ts'
 
 const failingCalls = 200
 
@@ -49,9 +49,11 @@ interface Subject {
   readonly calls: number
   readonly local: LocalCluster
   readonly node: LocalNode
-  readonly costs: Cost[]
+  /** For each build. */
+  readonly costs: readonly Cost[][]
 }
 
+const builds = await buildsToCompare()
 await using running = new AsyncDisposableStack()
 
 const serverWith = async (calls: number): Promise<Subject> => {
@@ -84,24 +86,29 @@ const serverWith = async (calls: number): Promise<Subject> => {
     // A killed server would have to repeat its last writes at the next start.
     await node.stopGracefully()
   })
-  return { calls, local, node, costs: [] }
+  return { calls, local, node, costs: builds.map(() => []) }
 }
 
-const findFailingCalls = async (node: LocalNode): Promise<void> => {
-  const screen = await check(node)
+const findFailingCalls = async (node: LocalNode, build = cliPath): Promise<void> => {
+  const screen = await check(node, build)
   if (!/All calls to Load\/fail fail/.test(screen) || !screen.includes(`${failingCalls} calls wait`))
     throw new Error(screen)
 }
 
-const cpuMsOf = ({ costs }: Subject): number => median(costs.map(({ cpuMs }) => cpuMs))
+const compareCpuMs = ({ costs }: Subject): Comparison =>
+  compared(costs.map((all) => median(all.map(({ cpuMs }) => cpuMs))))
 
 const summarize = async (subject: Subject): Promise<void> => {
-  const { calls, node, costs } = subject
+  const {
+    calls,
+    node,
+    costs: [costs = []],
+  } = subject
   const waiting = await costOf(node, () =>
     runCli(['wait', '--for', 'services/calls-succeed', '--timeout', '30s', '-s', node.address]),
   )
   const each = (field: keyof Cost): string => costs.map((cost) => cost[field].toFixed(0)).join(', ')
-  console.log(`${calls} calls: check costs ${cpuMsOf(subject)} ms`)
+  printFigures({ figure: `${calls} calls, ms of CPU time for a check`, ...compareCpuMs(subject) })
   console.log(`  MB allocated: ${each('allocatedMb')}; with the server's code: ${each('residentMb')}`)
   console.log(`  during wait, the server uses ${(waiting.cpuMs / 30_000).toFixed(2)} cores`)
 }
@@ -122,17 +129,23 @@ for (let sent = 0; sent < failingCalls; sent++)
   for (const { node } of servers) await developerAt(node).send('Load/fail')
 await delay(settleMs)
 for (let round = 0; round < Number(options.rounds); round++)
-  for (const { node, costs } of servers) costs.push(await costOf(node, () => findFailingCalls(node)))
+  for (const { node, costs } of servers)
+    for (const [index, build] of builds.entries())
+      costs[index]?.push(await costOf(node, () => findFailingCalls(node, build)))
 for (const server of servers) await summarize(server)
 const [small, large] = servers
 const restarted = await costAfterRestart(large)
 printFigures(
   {
     figure: 'CPU time with ten times the calls',
-    value: cpuMsOf(large) / cpuMsOf(small),
+    value: compareCpuMs(large).value / compareCpuMs(small).value,
     goal: 2,
-    recorded: 1.05,
   },
-  { figure: 'MB of memory', value: Math.max(...large.costs.map(({ allocatedMb }) => allocatedMb)), goal: 50 },
+  {
+    figure: 'MB of memory',
+    ...compared(large.costs.map((all) => Math.max(...all.map(({ allocatedMb }) => allocatedMb)))),
+    goal: 50,
+    noise: 16,
+  },
   { figure: 'MB of memory after a restart', value: restarted.allocatedMb, goal: 50 },
 )

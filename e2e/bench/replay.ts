@@ -1,6 +1,5 @@
 /**
- * Measures `replay` on a real server with 1,000 open calls of 20 steps, for code that fits and for code that differs in its last step. Fails
- * if a run takes more than 30 s or 300 MB, or gives a wrong result.
+ * Measures `replay` on a real server with 1,000 open calls of 20 steps, for code that fits and for code that differs in its last step.
  *
  *   npm run bench -- replay [--calls 1000]
  */
@@ -11,10 +10,13 @@ import type { ReplayReport } from '@restate-preflight/deployments'
 import { developerAt, serveServices, startCluster } from '@restate-preflight/local-cluster'
 import { measureCli } from '@restate-preflight/local-cluster/harness'
 import { type Context, service } from '@restatedev/restate-sdk'
+import { buildsToCompare, measureInTurn } from './goals/compare-builds.ts'
 import { printFigures } from './goals/goals.ts'
+import { listUsage, readUsage } from './goals/usage.ts'
 
 const { values: options } = parseArgs({ options: { calls: { type: 'string', default: '1000' } } })
 const calls = Number(options.calls)
+const builds = await buildsToCompare()
 const goal = { seconds: 30, megabytes: 300 }
 
 let executed = 0
@@ -51,7 +53,7 @@ const measure = async (
   expected: keyof ReplayReport['calls'],
 ): Promise<void> => {
   await using copy = await serveServices([order(sleepName)])
-  const [executedBefore, cpuBefore] = [executed, process.cpuUsage()]
+  const executedBefore = executed
   const args = [
     'replay',
     copy.uri,
@@ -64,19 +66,13 @@ const measure = async (
     '-o',
     'json',
   ]
-  const { stdout, durationMs, used } = await measureCli(args)
-  const ofCopy = process.cpuUsage(cpuBefore)
-  const [seconds, megabytes] = [durationMs / 1_000, (used.maxRSS * 1_024) / 1e6]
-  const cpu = (microseconds: number) => `${(microseconds / 1e6).toFixed(1)} s`
-  console.log(
-    `${title}: CPU time: ${cpu(used.userCPUTime + used.systemCPUTime)} in the command, ${cpu(ofCopy.user + ofCopy.system)} in the copy`,
-  )
-  assert.equal((JSON.parse(stdout) as ReplayReport).calls[expected], calls)
-  assert.equal(executed, executedBefore)
-  printFigures(
-    { figure: 'seconds', value: seconds, goal: goal.seconds },
-    { figure: 'MB of memory', value: megabytes, goal: goal.megabytes },
-  )
+  const usage = await measureInTurn(builds, 3, async (build) => {
+    const result = await measureCli(args, [], { build })
+    assert.equal((JSON.parse(result.stdout) as ReplayReport).calls[expected], calls)
+    assert.equal(executed, executedBefore)
+    return readUsage(result)
+  })
+  printFigures(...listUsage(title, usage, goal))
 }
 
 console.log(`${calls} open calls of 20 steps`)

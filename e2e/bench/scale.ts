@@ -1,12 +1,15 @@
 /**
  * Measures the cost of a whole `check` on large simulated clusters, because real ones of this size do not fit on one machine. The
  * growth matters most: with four times the partitions, a check may take at most six times the CPU time. `npm run bench -- scale`, or
- * `npm run bench -- scale 200x8192` for some sizes; exit code 1 after a regression.
+ * `npm run bench -- scale 200x8192` for some sizes.
  */
+import assert from 'node:assert/strict'
 import type { Report } from '@restate-preflight/engine'
 import { measureCli } from '@restate-preflight/local-cluster/harness'
 import { simulate } from '@restate-preflight/testkit/simulation'
-import { type Figure, printFigures } from './goals/goals.ts'
+import { buildsToCompare, measureInTurn } from './goals/compare-builds.ts'
+import { type Comparison, type Figure, printFigures } from './goals/goals.ts'
+import { listUsage, readUsage, type Usage } from './goals/usage.ts'
 
 interface Size {
   readonly nodes: number
@@ -15,13 +18,12 @@ interface Size {
   readonly megabytes: number
 }
 
-interface Measured {
+interface Measured extends Usage<Comparison> {
   readonly size: Size
-  readonly report: Report
-  readonly wallSeconds: number
-  readonly cpuSeconds: number
-  readonly megabytes: number
+  readonly requests: Comparison
 }
+
+const builds = await buildsToCompare()
 
 const largest: Size = { nodes: 200, partitions: 65_535, megabytes: 2_000 }
 const sizes: readonly Size[] = [
@@ -46,7 +48,7 @@ const patience = [
   ...['--skip', 'health/metadata-reads-are-quick'],
 ]
 
-const measure = async (size: Size, timeout: string): Promise<Measured> => {
+const measure = async (size: Size, timeout: string, judge: (report: Report) => void): Promise<Measured> => {
   // Like in real clusters of this size, only the first five nodes have all roles.
   await using cluster = await simulate({
     partitions: size.partitions,
@@ -55,27 +57,18 @@ const measure = async (size: Size, timeout: string): Promise<Measured> => {
     ),
   })
   const args = ['check', '-s', cluster.addresses[0] ?? '', '-o', 'json', '--timeout', timeout, ...patience]
-  const { stdout, durationMs, used } = await measureCli(args, heapIn(size))
-  const measured = {
-    size,
-    report: JSON.parse(stdout) as Report,
-    wallSeconds: durationMs / 1000,
-    cpuSeconds: (used.userCPUTime + used.systemCPUTime) / 1e6,
-    megabytes: (used.maxRSS * 1024) / 1e6,
-  }
-  print(measured)
-  return measured
+  const costs = await measureInTurn(builds, 1, async (build) => {
+    const result = await measureCli(args, heapIn(size), { build })
+    const report = JSON.parse(result.stdout) as Report
+    judge(report)
+    return { ...readUsage(result), requests: report.run.rpcs }
+  })
+  return { size, ...costs }
 }
 
-const print = ({ size, report: { run, verdict }, wallSeconds, cpuSeconds, megabytes }: Measured): void => {
-  const figures = [
-    `${cpuSeconds.toFixed(1)} s of CPU time in ${wallSeconds.toFixed(1)} s`,
-    `${run.rpcs} requests`,
-    `${(run.bytesReceived / 1e6).toFixed(0)} MB received`,
-    `${megabytes.toFixed(0)} MB peak memory`,
-    verdict,
-  ]
-  console.log(`${nameOf(size)}: ${figures.join(', ')}`)
+const assertPass = ({ checks, gate }: Report): void => {
+  const undecided = checks.filter(({ outcome }) => outcome === 'unknown' || outcome === 'error')
+  assert.deepEqual([gate.exitCode, undecided.map(({ id }) => id)], [0, []])
 }
 
 /**
@@ -86,54 +79,42 @@ const requestBudget = ({ nodes, partitions }: Size): number =>
   Math.floor((partitions + 2 * (12 * nodes + 1_024 + 10)) * 1.1)
 
 const figuresOf = (measured: Measured, all: readonly Measured[]): readonly Figure[] => {
-  const { size, report, cpuSeconds, megabytes } = measured
+  const { size, requests, cpuSeconds } = measured
   const name = nameOf(size)
   const quarter = all.find(
     (other) => other.size.nodes === size.nodes && other.size.partitions === Math.round(size.partitions / 4),
   )
   return [
-    { figure: `${name}, requests`, value: report.run.rpcs, goal: requestBudget(size) },
-    { figure: `${name}, MB of memory`, value: megabytes, goal: size.megabytes },
-    {
-      figure: `${name}, checks without a result`,
-      value: report.checks.filter(({ outcome }) => outcome === 'unknown' || outcome === 'error').length,
-      goal: 0,
-    },
-    { figure: `${name}, exit code`, value: report.gate.exitCode, goal: 0 },
+    { figure: `${name}, requests`, ...requests, goal: requestBudget(size) },
+    ...listUsage(name, measured, { megabytes: size.megabytes }),
     ...(quarter === undefined
       ? []
       : [
           {
             figure: `${name} ÷ ${nameOf(quarter.size)}, CPU time`,
-            value: cpuSeconds / quarter.cpuSeconds,
+            value: cpuSeconds.value / quarter.cpuSeconds.value,
             goal: 6,
-            recorded: 4.3,
           },
         ]),
   ]
 }
 
 /** A check that cannot read everything in time must end, and be inconclusive. */
-const cutOff = async (): Promise<readonly Figure[]> => {
-  const { report, wallSeconds } = await measure(largest, '20s')
-  const figure = `${nameOf(largest)} with --timeout 20s`
-  return [
-    { figure: `${figure}, seconds`, value: wallSeconds, goal: 80 },
-    { figure: `${figure}, verdicts`, value: report.verdict === 'inconclusive' ? 0 : 1, goal: 0 },
-  ]
+const cutOff = async (): Promise<Figure> => {
+  const { seconds } = await measure(largest, '20s', ({ verdict }) => assert.equal(verdict, 'inconclusive'))
+  return { figure: `${nameOf(largest)} with --timeout 20s, seconds`, ...seconds, goal: 80 }
 }
 
 const main = async (names: readonly string[]): Promise<void> => {
   const chosen = sizes.filter((size) => names.length === 0 || names.includes(nameOf(size)))
   if (chosen.length < names.length) throw new RangeError(`the sizes are ${sizes.map(nameOf).join(', ')}`)
   const all: Measured[] = []
-  for (const size of chosen) all.push(await measure(size, '15m'))
-  const figures = [
-    ...all.flatMap((measured) => figuresOf(measured, all)),
-    ...(chosen.includes(largest) ? await cutOff() : []),
-  ]
-  console.log()
-  printFigures(...figures)
+  for (const size of chosen) {
+    const measured = await measure(size, '15m', assertPass)
+    all.push(measured)
+    printFigures(...figuresOf(measured, all))
+  }
+  if (chosen.includes(largest)) printFigures(await cutOff())
 }
 
 await main(process.argv.slice(2))

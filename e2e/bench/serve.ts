@@ -1,8 +1,7 @@
 /**
  * Measures the cost of `serve` for 50 simulated clusters with three nodes each, at one check a minute, while it answers health probes as
- * fast as they come. `npm run bench -- serve [--against FILE] [--real]`. It runs this package file in the same minutes, and exits with 1 if a
- * figure is over 15% worse. With `--real`, the 50 names all stand for one real cluster, whose metrics are far larger, and
- * the builds run one after the other.
+ * fast as they come. `npm run bench -- serve [--real]`. The package after `--against` runs in the same minutes. With `--real`, the 50 names
+ * all stand for one real cluster, whose metrics are far larger, and the builds run one after the other.
  */
 import type { ChildProcess } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
@@ -20,7 +19,7 @@ import { printFigures } from './goals/goals.ts'
 
 const clusterCount = 50
 const { values: options } = parseArgs({
-  options: { against: { type: 'string' }, real: { type: 'boolean', default: false } },
+  options: { real: { type: 'boolean', default: false } },
 })
 const minutes = Number(process.env['BENCH_MINUTES'] ?? 3)
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 7)
@@ -28,7 +27,7 @@ const rounds = Number(process.env['BENCH_ROUNDS'] ?? 7)
 const ticksPerSecond = 100
 
 const folder = await mkdtemp(join(tmpdir(), 'bench-serve-'))
-const builds = await buildsToCompare(options.against, folder)
+const builds = await buildsToCompare()
 await using real = options.real ? await startCluster({ nodes: 3 }) : undefined
 await real?.provision({ partitions: 24 })
 await real?.waitUntilServing()

@@ -1,13 +1,14 @@
 /**
  * Measures what services cost on a real server: their share in the time of `check`, and the reads with many invocations.
- * `npm run bench -- services`; exit code 1 after a regression. BENCH_ROUNDS and BENCH_INVOCATIONS set the sizes.
+ * `npm run bench -- services`. BENCH_ROUNDS and BENCH_INVOCATIONS set the sizes.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import { facts } from '@restate-preflight/core'
 import { developerAt, serveServices, startCluster } from '@restate-preflight/local-cluster'
 import { type Context, object, type ObjectContext, rpc, service } from '@restatedev/restate-sdk'
+import { buildsToCompare } from './goals/compare-builds.ts'
 import { printFigures } from './goals/goals.ts'
-import { callsAndCheck, printRead, withAndWithout } from './services/measure.ts'
+import { compareCommands, printRead } from './services/measure.ts'
 
 const invocations = Number(process.env['BENCH_INVOCATIONS'] ?? 100_000)
 const batch = 1_000
@@ -45,6 +46,7 @@ const load = service({
   },
 })
 
+const builds = await buildsToCompare()
 await using local = await startCluster({
   driver: 'processes',
   nodes: 1,
@@ -59,9 +61,7 @@ await developer.register(endpoint)
 await developer.call('Cart/first/add')
 
 console.log('2 services')
-const [all, nodesOnly] = await withAndWithout(node, Number(process.env['BENCH_ROUNDS'] ?? 21))
-printFigures({ figure: 'check with ÷ without services', value: all / nodesOnly, goal: 1.2, recorded: 1.16 })
-printFigures({ figure: 'calls ÷ check', value: await callsAndCheck(node, 11), goal: 1, recorded: 0.92 })
+printFigures(...(await compareCommands(node, builds, Number(process.env['BENCH_ROUNDS'] ?? 21), 1.2)))
 
 if (invocations > 0) {
   // These calls make a run send every query.
@@ -78,10 +78,5 @@ if (invocations > 0) {
   )
   for (const fact of [facts.invocations, facts.failingCalls, facts.callsWithoutSlot, facts.deadlockedCalls])
     await printRead(node, fact)
-  await withAndWithout(node, 3)
-  printFigures({
-    figure: 'calls ÷ check, many invocations',
-    value: await callsAndCheck(node, 3),
-    goal: 1,
-  })
+  printFigures(...(await compareCommands(node, builds, 3)))
 }

@@ -39,6 +39,20 @@ export const writePast = async (
   return ids.at(-1) ?? ''
 }
 
+/** Replaces the rows of a history that an earlier release has created by those of this one, in the columns that it knows. */
+export const copyPast = (from: string, to: string): void => {
+  using db = new DatabaseSync(to, { enableForeignKeyConstraints: false })
+  db.prepare('attach ? as own').run(from)
+  const tables = db.prepare(`
+    select tables.name, group_concat(columns.name) as columns
+    from main.sqlite_schema as tables, pragma_table_info(tables.name, 'main') as columns
+    where tables.type = 'table' and tables.name not like 'sqlite%' group by 1`)
+  for (const { name, columns } of tables.all() as { name: string; columns: string }[])
+    db.exec(
+      `delete from main.${name}; insert into main.${name} (${columns}) select ${columns} from own.${name}`,
+    )
+}
+
 /** Three outages a day, each with an incident of two alerts. */
 const writeIncidents = async (file: string, { run }: Report, end: number, days: number): Promise<void> => {
   await using history = await openHistory(file, { synchronous: 'normal' })

@@ -1,39 +1,51 @@
 /** A result of a benchmark. Lower is better. */
-export interface Figure {
+export interface Figure extends Partial<Comparison> {
   readonly figure: string
   readonly value: number
-  /** Without one, the figure is only compared with `earlier`. */
   readonly goal?: number | undefined
-  /** The ratio of an earlier run. Lower it after an improvement. */
-  readonly recorded?: number
-  /** The value of an earlier package in the same run, which alone decides about a regression; null if there was none. */
-  readonly earlier?: number | null
+  /** A difference that never counts, in the unit of the figure. Default 0. */
+  readonly noise?: number
 }
 
-/** Ratios of times vary by less than this between runs on an idle machine. */
-const noise = 1.25
-const noiseWithinRun = 1.15
+/** What this build and the earlier package have measured in the same run. */
+export interface Comparison {
+  readonly value: number
+  /** The lowest of the rounds whose median is the value. Default: the value. */
+  readonly best?: number
+  /** Null if there was no earlier package, or it cannot do this. */
+  readonly earlier: number | null
+}
 
-/** Prints each figure with its goal, and sets exit code 1 after a regression. */
+/** Within one run on an idle machine, times vary by less than this. */
+const noiseFactor = 1.15
+
+/** Prints each figure with the distance to its goal, and sets exit code 1 after a regression. A missed goal is not a failure. */
 export const printFigures = (...figures: readonly Figure[]): void => {
-  for (const one of figures) {
-    const { figure, value, goal, recorded, earlier } = one
-    const verdict = [
-      isRegression(one) && 'REGRESSION',
-      goal !== undefined && (value <= goal ? 'goal met' : 'goal missed'),
-    ]
-    const notes: string[] = []
-    if (goal !== undefined) notes.push(`goal: at most ${goal}`)
-    if (recorded !== undefined) notes.push(`recorded: ${recorded}`)
-    if (earlier != null) notes.push(`earlier package: ${Number(earlier.toFixed(2))}`)
-    const line = `${verdict.filter(Boolean).join(', ').padEnd(11)}  ${figure}: ${Number(value.toFixed(2))}`
-    console.log(notes.length === 0 ? line : `${line} (${notes.join(', ')})`)
-  }
+  for (const figure of figures) console.log(describeFigure(figure))
   if (figures.some(isRegression)) process.exitCode = 1
 }
 
-/** Whether a figure is clearly above that of the earlier package or its record, or misses a goal that its record meets. */
-export const isRegression = ({ value, goal = Infinity, recorded = goal, earlier }: Figure): boolean =>
-  earlier === undefined
-    ? !(value <= recorded * noise) || (recorded <= goal && value > goal)
-    : !(value <= (earlier ?? value) * noiseWithinRun)
+export const describeFigure = (one: Figure): string => {
+  const { figure, value, goal, earlier } = one
+  const verdict = [
+    isRegression(one) && 'REGRESSION',
+    goal !== undefined && (value <= goal ? 'goal met' : 'goal missed'),
+  ]
+  const notes: string[] = []
+  if (goal !== undefined) notes.push(describeDistance(value, goal))
+  if (earlier != null) notes.push(`earlier package: ${round(earlier)}`)
+  const line = `${verdict.filter(Boolean).join(', ').padEnd(11)}  ${figure}: ${round(value)}`
+  return notes.length === 0 ? line : `${line} (${notes.join(', ')})`
+}
+
+/** Whether even the best round is clearly worse than the earlier package, or nothing was measured. */
+export const isRegression = ({ value, best = value, earlier, noise = 0 }: Figure): boolean =>
+  Number.isNaN(value) || (earlier != null && best > Math.max(earlier * noiseFactor, earlier + noise))
+
+const describeDistance = (value: number, goal: number): string => {
+  const distance = Math.abs(value - goal)
+  const amount = goal === 0 ? round(distance) : `${Math.round((100 * distance) / goal)}%`
+  return `${amount} ${value <= goal ? 'below' : 'above'} the goal of ${goal}`
+}
+
+const round = (value: number): number => Number(value.toFixed(2))

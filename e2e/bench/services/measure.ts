@@ -4,31 +4,28 @@ import type { FactDefinition } from '@restate-preflight/core'
 import { factOf } from '@restate-preflight/core/host'
 import type { LocalNode } from '@restate-preflight/local-cluster'
 import { runCli } from '@restate-preflight/local-cluster/harness'
+import { measureInTurn } from '../goals/compare-builds.ts'
+import type { Figure } from '../goals/goals.ts'
 
-/** Prints and returns the median times of `check` with and without services. Runs alternate, because the load of the machine varies. */
-export const withAndWithout = async (node: LocalNode, rounds: number): Promise<readonly [number, number]> => {
-  const times: [number[], number[]] = [[], []]
-  for (let round = 0; round < rounds; round++) {
-    times[0].push(await timed(() => check(node)))
-    times[1].push(await timed(() => check(node, '--skip', 'services')))
-  }
-  const [all, nodesOnly] = [median(times[0]), median(times[1])]
-  console.log(
-    `  check: ${all.toFixed(0)} ms, without services ${nodesOnly.toFixed(0)} ms, ratio ${(all / nodesOnly).toFixed(2)}`,
-  )
-  return [all, nodesOnly]
-}
-
-/** Prints and returns the median time of `calls`, divided by that of `check`. */
-export const callsAndCheck = async (node: LocalNode, rounds: number): Promise<number> => {
-  const times: [number[], number[]] = [[], []]
-  for (let round = 0; round < rounds; round++) {
-    times[0].push(await timed(() => run(node, 'calls')))
-    times[1].push(await timed(() => check(node)))
-  }
-  const [calls, all] = [median(times[0]), median(times[1])]
-  console.log(`  calls: ${calls.toFixed(0)} ms, check ${all.toFixed(0)} ms`)
-  return calls / all
+/** Compares `check` with one without services, and with `calls`. The runs alternate, because the load of the machine varies. */
+export const compareCommands = async (
+  node: LocalNode,
+  builds: readonly string[],
+  rounds: number,
+  goalOfServices?: number,
+): Promise<readonly Figure[]> => {
+  const { all, nodesOnly, calls } = await measureInTurn(builds, rounds, async (build) => ({
+    all: await timed(() => check(node, build)),
+    nodesOnly: await timed(() => check(node, build, '--skip', 'services')),
+    calls: await timed(() => run(node, build, 'calls')),
+  }))
+  return [
+    { figure: 'ms of check', ...all },
+    { figure: 'ms of check without services', ...nodesOnly },
+    { figure: 'ms of calls', ...calls },
+    { figure: 'check with ÷ without services', value: all.value / nodesOnly.value, goal: goalOfServices },
+    { figure: 'calls ÷ check', value: calls.value / all.value, goal: 1 },
+  ]
 }
 
 /** Prints what it costs to read a fact. */
@@ -44,17 +41,14 @@ export const printRead = async (node: LocalNode, fact: FactDefinition<unknown>):
 }
 
 /** Returns the output. Throws unless the check has passed or failed. */
-export const check = (node: LocalNode, ...args: readonly string[]): Promise<string> =>
-  run(node, 'check', '--settle', '0', ...args)
+export const check = (node: LocalNode, build: string, ...args: readonly string[]): Promise<string> =>
+  run(node, build, 'check', '--settle', '0', ...args)
 
-const run = async ({ address }: LocalNode, ...args: readonly string[]): Promise<string> => {
-  const { exitCode = 70, stdout } = await runCli([...args, '-s', address, '--rpc-timeout', '1m'])
+const run = async ({ address }: LocalNode, build: string, ...args: readonly string[]): Promise<string> => {
+  const { exitCode = 70, stdout } = await runCli([...args, '-s', address, '--rpc-timeout', '1m'], { build })
   if (exitCode > 1) throw new Error(stdout)
   return stdout
 }
-
-export const median = (values: readonly number[]): number =>
-  values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN
 
 const timed = async (work: () => Promise<unknown>): Promise<number> => {
   const started = performance.now()

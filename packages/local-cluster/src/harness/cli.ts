@@ -22,7 +22,9 @@ interface CliOptions {
   readonly cwd?: string
   readonly env?: Readonly<Record<string, string | undefined>>
   readonly nodeFlags?: readonly string[]
-  /** What starts the command, instead of Node.js with `cliPath`. */
+  /** The bin script. Default: `cliPath`. */
+  readonly build?: string
+  /** What starts the command, instead of Node.js with the bin script. */
   readonly program?: readonly string[]
   readonly input?: string
   /** By default, the command has no input. A pipe stays open, as in a pipeline. */
@@ -38,7 +40,8 @@ export const runCli = async (
   args: readonly string[],
   {
     nodeFlags = [],
-    program = [process.execPath, ...nodeFlags, cliPath],
+    build = cliPath,
+    program = [process.execPath, ...nodeFlags, build],
     onStderr,
     ...options
   }: CliOptions = {},
@@ -65,7 +68,7 @@ export const measureCli = async (
 ): Promise<CliResult & { readonly used: NodeJS.ResourceUsage }> => {
   // A process inherits the peak memory of its parent, so a shell stands between.
   const shell = ['sh', '-c', '"$@"; exit $?', 'sh']
-  const program = [...shell, process.execPath, ...nodeFlags, '--import', printUsage, cliPath]
+  const program = [...shell, process.execPath, ...nodeFlags, '--import', printUsage, options.build ?? cliPath]
   const result = await runCli(args, { ...options, program })
   return { ...result, used: JSON.parse(result.stderr.split('\n').at(-1) ?? '') as NodeJS.ResourceUsage }
 }
