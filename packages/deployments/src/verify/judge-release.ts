@@ -44,6 +44,7 @@ import {
   onlySlowFirstCalls,
   waitingCallsAreOpen,
 } from './start-rules.ts'
+import { unjudgedCallsFail } from './unjudged-failures.ts'
 import type { VerifyReport } from './verify-report.ts'
 import { moreCallsWait } from './wait-rules.ts'
 
@@ -93,6 +94,7 @@ const rules: readonly ReleaseRule[] = [
   waitingCallsAreOpen,
   onlySlowFirstCalls,
   movedCallsFailAgain,
+  unjudgedCallsFail,
   fewCallsSucceed,
   queueIsInherited,
   moreCallsWait,

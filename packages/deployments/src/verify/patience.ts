@@ -14,6 +14,7 @@ import type { ReleaseEvidence } from './evidence.ts'
 import { rhythmOf } from './rate-changes.ts'
 import { listHandlerNames } from './release-words.ts'
 import { ownCallsOf, registeredSecondsOf } from './rollout.ts'
+import { listUnjudgedFailures } from './unjudged-failures.ts'
 
 const { graceSeconds, callsOfEach } = thresholds
 
@@ -30,6 +31,8 @@ export const awaitedByPass = (evidence: ReleaseEvidence): string | null => {
   if (rare.length > 0) return `${listHandlerNames(rare)} ${agree(rare.length, 'has', 'have')} had few calls`
   if (open.length > 0) return `the first calls to ${listHandlerNames(open)} have not ended`
   if (erring.length > 0) return `a rise of the usual errors of ${listHandlerNames(erring)} is not ruled out`
+  const retried = those(hasEarlyFailures)
+  if (retried.length > 0) return `some calls to ${listHandlerNames(retried)} have not recovered yet`
   const waiting = those(mayHideMoreWaits)
   if (waiting.length > 0) return `a rise of the usual waits of ${listHandlerNames(waiting)} is not ruled out`
   if (due.length > 0) return `a scheduled call to ${listHandlerNames(due)} is due`
@@ -78,6 +81,10 @@ const hasFirstCallsOpen = (own: HandlerVerdict, evidence: ReleaseEvidence): bool
     const isFirst = oldest <= own.releaseSeconds && oldest > watchedSeconds(own, evidence) - graceSeconds
     return isFirst && own.results.get(group) === 'open' && group.seconds < own.lateSeconds
   })
+
+/** In those 20 s, a failure that the judge leaves out gets the time to show whether it lasts. */
+const hasEarlyFailures = (own: HandlerVerdict, evidence: ReleaseEvidence): boolean =>
+  watchedSeconds(own, evidence) < graceSeconds && listUnjudgedFailures(own, evidence).length > 0
 
 /** A new error shows with one call, but the rise of a usual one needs many. */
 const mayHideRise = (own: HandlerVerdict, evidence: ReleaseEvidence): boolean => {

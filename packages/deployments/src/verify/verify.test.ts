@@ -1,8 +1,10 @@
 import { facts } from '@restate-preflight/core'
+import type { OutageLimit } from '@restate-preflight/core/model'
 import { calls, some } from '@restate-preflight/engine/test/traffic'
 import { deployment } from '@restate-preflight/testkit'
+import type { Call } from '@restate-preflight/testkit/traffic'
 import { describe, expect, it } from 'vitest'
-import { at, busyView, first, fresh, old, released, second, verified } from '../../test/releases.ts'
+import { at, busyView, first, fresh, old, released, second, verified, watched } from '../../test/releases.ts'
 
 const refusal = { error: '[500] out of stock' }
 
@@ -101,6 +103,47 @@ describe('verify', () => {
     expect((await verified([released({ journalRetention: '0s' })])).notes).toEqual([
       'Restate does not retain the ended calls of Cart/add. Set a journal retention.',
     ])
+  })
+
+  describe('without a retention, while calls from the ingress succeed', () => {
+    const shows = { caller: 'Order' }
+    /** Restate keeps the results of calls from the ingress, and forgets those of Order when they end. */
+    const watch = (ofOrder: readonly Call[], limits: readonly OutageLimit[] = []) =>
+      watched([old(900), calls(900, [0, 180]), ofOrder], {
+        change: (cluster) =>
+          cluster
+            .set(facts.outageLimits, limits)
+            .change(facts.services, (all) => all.map((one) => ({ ...one, journalRetention: '0s' })))
+            .change(facts.outcomes, (all) => ({
+              ...all,
+              groups: (all.groups ?? []).filter(({ caller, state }) => !caller || state !== 'succeeded'),
+            })),
+      })
+
+    it.for(['retrying', 'paused'] as const)('does not pass if calls from services stay %s', async (open) => {
+      expect(await watch(calls(180, [0, 180], { takes: Infinity, open, shows }))).toMatchObject({
+        exitCode: 3,
+        rule: 'undecided',
+        because: expect.stringContaining('Cart/add'),
+      })
+    })
+
+    it('passes soon if calls from services succeed after a retry', async () => {
+      const report = await watch(calls(180, [0, 180], { takes: 3, open: 'retrying', shows }))
+      expect(report.exitCode).toBe(0)
+      expect(report.seconds).toBeLessThan(30)
+    })
+
+    it('passes if they had failed before the release', async () => {
+      const earlier = calls(5, [-60, -30], { takes: Infinity, open: 'paused', shows })
+      expect(await watch(earlier)).toMatchObject({ exitCode: 0 })
+    })
+
+    it('passes if they poll by failing within their duration', async () => {
+      const polls = calls(180, [0, 180], { takes: 60, open: 'retrying', shows })
+      const limit = { service: 'Cart', handler: 'add', durationSeconds: 90 }
+      expect(await watch(polls, [limit])).toMatchObject({ exitCode: 0 })
+    })
   })
 
   it('goes on after a read that fails, and is inconclusive if the last one does', async () => {
