@@ -28,6 +28,6 @@ export const endingsPage = (): Promise<string> =>
       '- A cancellation only reaches a call that waits for Restate or runs a step. A handler that throws outside of a step fails again.',
       '- A terminal error ends a call, and keeps what it has sent. So does a retry policy with `onMaxAttempts: kill`.',
       '- Restate accepts the completion of an awakeable whose call has ended, and drops it. After a restart, the awakeables have new IDs.',
-      '- `restart-as-new` runs an ended call again from its input, on the latest deployment, and behind the calls that wait for its key. It needs a journal retention, and does not work for the `run` handler of a workflow.',
+      '- `restart-as-new` runs an ended call again from its input, on the latest deployment, and behind the calls that wait for its key. It needs a journal retention, and does not work for any handler of a workflow.',
     ].join('\n'),
   )

@@ -1,7 +1,7 @@
 import { type Fact, errorRecord } from '@restate-preflight/core'
 import { collectedAt } from '@restate-preflight/core/host'
 import type { ChildCalls } from '@restate-preflight/core/model'
-import { failingCalls, invocations, openCalls, service } from '@restate-preflight/testkit'
+import { failingCalls, handler, invocations, openCalls, service } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { now } from '../test/with-services.ts'
 import { canRestart, type EndingContext, stepsToKill } from './endings.ts'
@@ -45,4 +45,10 @@ it('offers no restart without a retention, also if an earlier snapshot does not 
     canRestart([paused], [service({ journalRetention })]),
   )
   expect(answers).toEqual([true, false, false])
+})
+
+// Restate refuses by the type of the service (`restart_as_new_invocation.rs`), and the kill would already have ended the call.
+it.each(['workflow', 'shared'] as const)('offers no restart for the %s handler of a workflow', (kind) => {
+  const workflow = service({ kind: 'workflow', journalRetention: '1d', handlers: [handler({ kind })] })
+  expect(canRestart([paused], [workflow])).toBe(false)
 })

@@ -72,10 +72,10 @@ export const canRestart = (
   services: readonly Service[],
 ): boolean =>
   groups.every((calls) => {
-    const handler = handlerOf(services, calls)
-    if (calls.lacksJournal === true || handler === undefined || handler.kind === 'workflow') return false
+    const [service, handler] = [serviceNamed(services, calls.service), handlerOf(services, calls)]
+    if (calls.lacksJournal === true || handler === undefined || service?.kind === 'workflow') return false
     // Snapshots of earlier releases do not show the retention of single calls.
-    const retention = handler.journalRetention ?? serviceNamed(services, calls.service)?.journalRetention
+    const retention = handler.journalRetention ?? service?.journalRetention
     return restateDurationMs(retention ?? '0s') > 0
   })
 
