@@ -1,7 +1,15 @@
 // @module-tag one-node
 import { readFileSync } from 'node:fs'
 import { defaultVersion } from '@restate-preflight/local-cluster'
-import { handlers, object, type ObjectContext, rpc, service } from '@restatedev/restate-sdk'
+import {
+  type Context,
+  handlers,
+  object,
+  type ObjectContext,
+  rpc,
+  service,
+  workflow,
+} from '@restatedev/restate-sdk'
 import { describe, expect, it, vi } from 'vitest'
 import { followAdvice, listSelected } from '../../src/advice.ts'
 import { eventually } from '../../src/eventually.ts'
@@ -188,4 +196,41 @@ it('heals an object with more state than one call may load', async () => {
   await node.start({ env: { RESTATE_WORKER__INVOKER__EAGER_STATE_SIZE_LIMIT: limit } })
   await followAdvice({ actions: stepsOf(report, /^Then resume/) })
   await until(10, "completion_result = 'success'")
+})
+
+it('restarts a single call only once, and no call of a workflow', async () => {
+  const { deploy, developer, until, judged } = await startOwnServer()
+  let answers = 0
+  const options = { retryPolicy: retries.never, inactivityTimeout: 100 }
+  const define = (isFixed: boolean) => {
+    const ask = async (context: Pick<Context, 'run' | 'sleep'>): Promise<void> => {
+      await context.run(isFixed ? 'tool' : `tool-${answers++}`, () => 1)
+      await context.sleep(1_000)
+    }
+    const review = { run: async (): Promise<void> => undefined, ask: handlers.workflow.shared(ask) }
+    return [
+      service({ name: 'Agent', handlers: { ask }, options }),
+      workflow({ name: 'Review', handlers: review, options }),
+    ] as const
+  }
+  await deploy(...define(false))
+  await developer.send('Agent/ask')
+  const ofWorkflow = await developer.send('Review/a/ask')
+  await until(2, "status = 'paused'")
+  await deploy(...define(true))
+
+  const { findings } = await judged()
+  const restartOf = (name: string) =>
+    stepsOf({ findings: findings.filter(({ key }) => key === name) }, /start it again/)
+  for (const _ of ['first', 'second']) {
+    await followAdvice({ actions: restartOf('Agent') }, {}, { kills: true })
+    await until(1, "completion_result = 'success'")
+  }
+  expect
+    .soft(await developer.sql("SELECT id FROM sys_invocation_status WHERE target_service_name = 'Agent'"))
+    .toHaveLength(2)
+
+  await developer.admin('PATCH', `/invocations/${ofWorkflow}/kill`)
+  await expect(developer.admin('PATCH', `/invocations/${ofWorkflow}/restart-as-new`)).rejects.toThrow()
+  expect(restartOf('Review')).toEqual([])
 })

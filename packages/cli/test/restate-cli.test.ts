@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { resolveSettings, type SettingFlags } from '@restate-preflight/config'
@@ -223,16 +223,28 @@ describe('the profiles of CLI 1.8.2', () => {
     ])
   })
 
-  it('are selected in both halves of a restart, which leaves out a call that has ended', () => {
+  // `no_invocations_to_change` in Restate's source makes the kill of an ended call a success from 1.8.0 on.
+  it.each([
+    ['1.7.12', 1],
+    ['1.8.2', 0],
+  ])('are selected in both halves of a restart, which CLI %s skips for an ended call', (version, ifEnded) => {
     const shell = withCli(shellWith({ RESTATE_PROFILE: 'prod' }), '1.8.2')
     const to = { flags: {}, adminUrl: prodUrl, token: () => tokenSourceOf({ adminUrl: prodUrl }, shell) }
     const command = completeCommand(killAndRestart({ ids: ['inv_open', 'inv_ended', 'inv_last'] }), to)
-    const script = '#!/bin/sh\necho "$@"\n[ "$6" != inv_ended ]\n'
-    const folder = mkdtempSync(join(shell.cwd, 'bin-'))
-    writeFileSync(join(folder, 'restate'), script, { mode: 0o755 })
+    const folder = mkdtempSync(join(shell.cwd, `bin-${version}-`))
+    const scripts = {
+      // The second call ends after it was listed.
+      'restate-preflight': String.raw`printf '%s\n' inv_open inv_ended inv_last`,
+      restate: `echo "$@" >> calls.log
+        [ "$5" = kill ] || exit 0
+        [ "$6" = inv_ended ] && echo "No invocations found for query $6!" && exit ${ifEnded}
+        echo "[OK]: Killed 1 invocations"`,
+    }
+    for (const [name, script] of Object.entries(scripts))
+      writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 })
     const env = { PATH: `${folder}:${process.env['PATH']}` }
-    const printed = execFileSync('sh', ['-c', `${command} || :`], { env, encoding: 'utf8' })
-    expect(printed.trim().split('\n')).toEqual(
+    execFileSync('sh', ['-c', `${command} || :`], { env, cwd: folder })
+    expect(readFileSync(join(folder, 'calls.log'), 'utf8').trim().split('\n')).toEqual(
       [
         'kill inv_open',
         'restart-as-new inv_open',

@@ -20,24 +20,28 @@ export const changeCalls = (change: CallChange, calls: CallSelection | ListedCal
 }
 
 /**
- * The command that kills each of these calls and starts it again from its input. A call that cannot be killed, because it has just ended,
- * is not repeated. Restate only restarts calls whose journals it retains, and no run of a workflow.
+ * The command that kills each of these calls and starts it again from its input. A call that has ended meanwhile is not
+ * repeated. Restate only restarts calls whose journals it retains, and no call of a workflow.
  */
 export const killAndRestart = (calls: CallSelection): Command => ({
   program: 'xargs',
   args: ['-rI', 'CALL', 'sh', '-c', restartScript, 'CALL', 'restate', '-y', 'invocations'],
-  // `-I` takes whole lines.
-  input: 'ids' in calls ? { program: 'printf', args: [String.raw`%s\n`, ...calls.ids] } : listCalls(calls),
+  input: listCalls(asQuery(calls)),
 })
 
-/** It gets Restate's CLI as its arguments, so that a report can add flags to that. */
-const restartScript = '"$@" kill $0 && "$@" restart-as-new $0'
+/**
+ * It gets Restate's CLI as its arguments, so that a report can add flags to that. From 1.8 on, the CLI also exits with 0 if the call has
+ * already ended, so only its output shows a kill.
+ */
+const restartScript = '"$@" kill $0 | grep "Killed 1 " && "$@" restart-as-new $0'
 
 /** The command that prints the IDs of the open calls that these calls have made or sent. */
-export const listChildCalls = (calls: CallSelection): Command => {
-  const query = 'ids' in calls ? { places: calls.ids.map((call) => ({ call })) } : calls
-  return preflight('calls', ...selectionArguments(query), '--children', '--ids')
-}
+export const listChildCalls = (calls: CallSelection): Command =>
+  preflight('calls', ...selectionArguments(asQuery(calls)), '--children', '--ids')
+
+/** Unlike a list of IDs, a query only finds calls that are still open. */
+const asQuery = (calls: CallSelection): CallQuery =>
+  'ids' in calls ? { places: calls.ids.map((call) => ({ call })) } : calls
 
 /** Where a pause saves the IDs of its calls. */
 const idFile = 'calls.txt'

@@ -204,7 +204,7 @@ checkTester(callsSucceed, {
             'restate -y invocations resume --deployment latest inv_1',
             'restate-preflight calls Cart/add --failing --ids',
             'restate -y invocations resume inv_1',
-            `printf '%s\\n' inv_1 | xargs -rI CALL sh -c '"$@" kill $0 && "$@" restart-as-new $0' CALL restate -y invocations`,
+            `restate-preflight calls inv_1 --ids | xargs -rI CALL sh -c '"$@" kill $0 | grep "Killed 1 " && "$@" restart-as-new $0' CALL restate -y invocations`,
             'restate -y invocations kill inv_1',
           ],
         },
