@@ -9,7 +9,7 @@ import { defaultVersion, serveServices, startCluster } from '@restate-preflight/
 import { setClockAhead, whyNoServerClock } from '@restate-preflight/local-cluster/harness'
 import { type Context, object, type ObjectContext, service } from '@restatedev/restate-sdk'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { followAdvice } from '../../src/advice.ts'
+import { followAdvice, listSelected } from '../../src/advice.ts'
 import { eventually } from '../../src/eventually.ts'
 import { startOwnServer } from '../../src/own-server.ts'
 import { preflight, problems, type Report } from '../../src/preflight.ts'
@@ -22,8 +22,12 @@ it('names a clock that was ahead, and frees the keys behind its calls', async ({
   skip(whyNoServerClock() !== null, `The clock of a server cannot be shifted: ${whyNoServerClock()}`)
   const { deploy, developer, until, judged, node, ingressUrl } = await startOwnServer()
   const gate = Promise.withResolvers<void>()
-  const hold = (context: ObjectContext) => context.run(() => gate.promise)
-  await deploy(object({ name: 'Cart', handlers: { add: nothing, hold } }))
+  const hold = async (context: ObjectContext): Promise<void> => {
+    await context.run(() => gate.promise)
+    if (context.key === 'retried') throw new Error('the bank is busy')
+  }
+  const options = { retryPolicy: { initialInterval: 3_600_000, maxInterval: 3_600_000 } }
+  await deploy(object({ name: 'Cart', handlers: { add: nothing, hold }, options }))
   const add = (key: string) =>
     fetch(`${ingressUrl}/Cart/${key}/add`, { method: 'POST', signal: AbortSignal.timeout(3_000) }).then(
       ({ status }) => status,
@@ -32,7 +36,7 @@ it('names a clock that was ahead, and frees the keys behind its calls', async ({
   const addAll = () => Promise.all(['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'].map(add))
   await developer.send('Cart/later/add', { delay: '2h' })
   setClockAhead(node.pid ?? 0, 3_600)
-  for (const key of ['a', 'b']) await developer.send(`Cart/${key}/hold`)
+  const holders = await Promise.all(['a', 'b'].map((key) => developer.send(`Cart/${key}/hold`)))
   await until(2, 'pinned_deployment_id IS NOT NULL')
   expect(problems(await judged())).toEqual([])
 
@@ -53,6 +57,14 @@ it('names a clock that was ahead, and frees the keys behind its calls', async ({
     "SELECT max(run_at) AS due FROM sys_vqueues WHERE stage = 'inbox' AND has_lock",
   )
   expect(Math.abs(due - Date.parse(held?.due ?? ''))).toBeLessThanOrEqual(1_000)
+
+  // The command runs some time after the report, and must spare a later call that waits for its next attempt.
+  await delay(31_000)
+  const retried = await developer.send('Cart/retried/hold')
+  await until(1, `id = '${retried}' AND pinned_deployment_id IS NOT NULL AND status <> 'running'`)
+  const restart = report.findings[0]?.actions.find(({ text }) => text.includes('kill the 2 calls'))
+  expect(await listSelected(restart?.command)).toEqual(holders.toSorted())
+  await developer.admin('PATCH', `/invocations/${retried}/kill`)
 
   await followAdvice(report.findings[0] ?? { actions: [] }, {}, { kills: true })
   await until(2, "target_handler_name = 'hold' AND completion_result = 'success'")

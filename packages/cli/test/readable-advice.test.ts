@@ -102,6 +102,7 @@ it.each<CallQuery>([
   { places: [{}] },
   { places: [{}], maxProtocol: 3 },
   { places, deadlocked: true },
+  { places, fromFuture: true },
   { places: [{ deployment: 'dp_1' }, { deployment: null }], statuses: ['paused', 'suspended'] },
   {
     places: [

@@ -1,5 +1,6 @@
 import { type CallQuery, invokedStatuses } from '@restate-preflight/core/helpers'
 import { sqlText } from '@restate-preflight/core/host'
+import { clockToleranceSeconds } from '@restate-preflight/core/model'
 import { placeColumns, selectCalls, waitsColumn } from './call-rows.ts'
 import { openStates } from './outcome-queries.ts'
 
@@ -22,6 +23,7 @@ export const listingQuery = (selection: CallQuery, hasScheduler: boolean): strin
     ...(failing ? failingSql(selection) : []),
     ...(asOf == null ? [] : [`since <= ${Date.parse(asOf)}`]),
     ...(after === undefined ? [] : [`since > ${Date.parse(after)}`]),
+    ...(selection.fromFuture === true ? [`since > ${nowMs} + ${clockToleranceSeconds * 1_000}`] : []),
     ...(idleSince === undefined ? [] : [`(changed <= ${Date.parse(idleSince)} OR ${suspendedSince(asOf)})`]),
     ...(idleSeconds === undefined ? [] : [`changed <= ${nowMs} - ${idleSeconds * 1_000}`]),
     ...(withoutWaiting === true && withEndedWaits !== true ? ['NOT waits'] : []),

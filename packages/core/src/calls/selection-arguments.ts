@@ -19,6 +19,7 @@ export const selectionArguments = (query: CallQuery): readonly string[] => {
     ...(query.movable === true ? ['--movable'] : []),
     ...(query.withoutSteps === true ? ['--without-steps'] : []),
     ...(deadlocked ? ['--deadlocked'] : []),
+    ...(query.fromFuture === true ? ['--future'] : []),
     ...flag('--max-protocol', maxProtocol === undefined ? [] : [String(maxProtocol)]),
     ...flag('--idle', idleSeconds ? [`${Math.ceil(idleSeconds)}s`] : []),
     ...flag('--idle-since', idleSince === undefined ? [] : [idleSince]),

@@ -40,6 +40,8 @@ export interface CallQuery {
   readonly ageSeconds?: number
   /** Only calls that were created or began to fail after this time. */
   readonly after?: Instant | undefined
+  /** Only calls whose time of creation has not come yet when the query runs, because a clock was ahead. */
+  readonly fromFuture?: boolean
   /** Only calls that have made no progress since this time. A suspension counts as progress, unless it comes after `asOf`. */
   readonly idleSince?: Instant | undefined
   /** Only calls that have made no progress for this long when the query runs. */

@@ -54,6 +54,10 @@ export const selectionFlags = {
     description: 'only calls that lock a key, and wait for a call that needs it',
     helpGroup,
   }),
+  future: Flags.boolean({
+    description: 'only calls whose time of creation has not come yet, because a clock was ahead',
+    helpGroup,
+  }),
   movable: Flags.boolean({
     description: 'only calls whose handler and service protocol the latest deployment has',
     helpGroup,
@@ -92,7 +96,14 @@ export const selectionFlags = {
 type SelectionFlags = Partial<
   Readonly<
     Record<
-      'failing' | 'or-paused' | 'hanging' | 'not-waiting' | 'deadlocked' | 'movable' | 'without-steps',
+      | 'failing'
+      | 'or-paused'
+      | 'hanging'
+      | 'not-waiting'
+      | 'deadlocked'
+      | 'future'
+      | 'movable'
+      | 'without-steps',
       boolean
     > &
       Record<'code' | 'deployment' | 'status', readonly string[] | undefined> &
@@ -127,6 +138,7 @@ export const parseSelection = (names: readonly string[], flags: SelectionFlags):
       withEndedWaits: flags['not-waiting'] !== true,
     }),
     ...(flags.deadlocked === true && { deadlocked: true }),
+    ...(flags.future === true && { fromFuture: true }),
     ...(flags.movable === true && { movable: true }),
     ...(flags['without-steps'] === true && { withoutSteps: true }),
     ...(maxProtocol !== undefined && { maxProtocol }),

@@ -21,8 +21,7 @@ const stalled = {
   idleSince: idle.since,
 } as const
 
-const holders =
-  'restate-preflight calls Cart/add --deployment dp_1 --status backing-off,ready --after 2026-01-01T00:00:50.000Z --ids'
+const holders = 'restate-preflight calls Cart/add --deployment dp_1 --status backing-off,ready --future --ids'
 const restart = `xargs -rI CALL sh -c '"$@" kill $0 | grep "Killed 1 " && "$@" restart-as-new $0' CALL restate -y invocations`
 
 checkTester(callsStart, {

@@ -1,6 +1,5 @@
 import { type ActionText, type CheckContext, facts, preflight } from '@restate-preflight/core'
-import { elapsed, instantOf } from '@restate-preflight/core/helpers'
-import { clockToleranceSeconds } from '@restate-preflight/core/model'
+import { elapsed } from '@restate-preflight/core/helpers'
 import { callsThat, countOf, handlerOf, servicesOf, standstillsOf } from '../../calls.ts'
 import { canRestart, endingFacts, stepsToKill, stepsToRestart } from '../../endings.ts'
 import { asOptional, chosen } from '../../steps.ts'
@@ -37,8 +36,7 @@ export const reportFutureCalls = (
   )
   const count = countOf(future.value)
   const waiting = holders.reduce((sum, { queued }) => sum + queued, count)
-  const after = instantOf(Date.parse(last.dueAt) - (last.dueInSeconds - clockToleranceSeconds) * 1_000)
-  const calls = chosen(holders, { places: holders, statuses: ['ready', 'backing-off'], after })
+  const calls = chosen(holders, { places: holders, statuses: ['ready', 'backing-off'], fromFuture: true })
   const condition = `To free the ${holders.length > 1 || countOf(holders) > 1 ? 'keys' : 'key'} earlier`
   const steps: ActionText[] = [...futureMessages['created-in-future'].fix]
   if (holders.length > 0)
