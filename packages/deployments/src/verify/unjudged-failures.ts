@@ -5,7 +5,7 @@
  */
 
 import { facts, preflight, valueOf } from '@restate-preflight/core'
-import { changedAgo, type HandlerVerdict, retainsCalls } from '@restate-preflight/core/host'
+import { changedAgo, handlerKey, type HandlerVerdict, retainsCalls } from '@restate-preflight/core/host'
 import type { CallGroup } from '@restate-preflight/core/model'
 import type { ReleaseEvidence, ReleaseRule } from './evidence.ts'
 import { listHandlerNames } from './release-words.ts'
@@ -22,7 +22,10 @@ export const unjudgedCallsFail: ReleaseRule = (evidence) => {
     evidence,
     'undecided',
     `calls to ${listHandlerNames(failing)} keep failing, and their share is unknown without a journal retention`,
-    { text: 'To see their errors:', command: preflight('check', 'services/calls-succeed') },
+    {
+      text: 'To see their errors:',
+      command: preflight('calls', ...failing.map(handlerKey), '--failing', '--summary'),
+    },
     'If the handler polls by failing, set its `duration` under `outages` in the configuration.',
   )
 }
