@@ -27,6 +27,7 @@ it.each([
   ['330158f0', '0750010fe9310cc7'],
   ['be87491d', '4914de86b832bb4b'],
   ['ae9252a9', 'a305804607185d94'],
+  ['4ebb749b', '9b37198218ef464b'],
 ])('the files of %s are unchanged', (commit, digest) => {
   const hash = createHash('sha256')
   for (const name of globSync(['**/*.*', '.config/*'], { cwd: fixture(`releases/${commit}`) }).toSorted())
@@ -146,15 +147,37 @@ it('the waivers of ae9252a9 hold for its configured cluster, with a fingerprint 
   })
 })
 
-it('the history of ae9252a9 keeps its reports, and its snapshots keep their exit codes', async () => {
-  const files = release('ae9252a9')
-  for (const name of ['first', 'released', 'node-down']) {
-    const then = files.json<Report & { run: { id: string } }>(`report-${name}.json`)
-    expect(await json('history', 'show', then.run.id, '--history', files.path('history.db'))).toMatchObject({
-      run: then.run,
-      findings: then.findings.map(({ id, summary }) => ({ id, summary })),
-    })
-    const now = await json<Report>('check', '--from', files.path(`snapshot-${name}.json.gz`))
-    expect(now.gate.exitCode).toBe(then.gate.exitCode)
-  }
+it('the waiver of 4ebb749b holds for its cluster, whose own checks still apply', async () => {
+  const files = release('4ebb749b')
+  const config = ['--config', files.path('restate-preflight.config.yaml')]
+  const report = await json<Report>('check', ...config, '--from', files.path('snapshot-node-down.json'))
+  expect(report).toMatchObject({
+    run: { cluster: 'production' },
+    waivers: { entries: [{ state: 'active' }] },
+  })
+  expect(report.findings).toContainEqual(
+    expect.objectContaining({
+      check: 'health/node-alive',
+      waiver: expect.objectContaining({ id: 'node-alive-N3' }),
+    }),
+  )
+  expect(report.checks.find(({ id }) => id === 'health/leaders-spread')?.outcome ?? 'skipped').toBe('skipped')
 })
+
+it.each(['ae9252a9', '4ebb749b'])(
+  'the history of %s keeps its reports, and its snapshots keep their exit codes',
+  async (commit) => {
+    const files = release(commit)
+    for (const name of ['first', 'released', 'node-down']) {
+      const then = files.json<Report & { run: { id: string } }>(`report-${name}.json`)
+      expect(await json('history', 'show', then.run.id, '--history', files.path('history.db'))).toMatchObject(
+        {
+          run: then.run,
+          findings: then.findings.map(({ id, summary }) => ({ id, summary })),
+        },
+      )
+      const now = await json<Report>('check', '--from', files.path(`snapshot-${name}.json.gz`))
+      expect(now.gate.exitCode).toBe(then.gate.exitCode)
+    }
+  },
+)

@@ -54,31 +54,32 @@ describe.each([
 })
 
 // Skipped only if PostgreSQL is not installed, which the output shows, and never with CI=true.
-it.skipIf(whyNoPostgres()).each(['8040610f', '18532c08'])(
-  'the histories of %s take a further run, and keep the earlier ones',
-  async (commit) => {
-    const files = release(commit)
-    await using cluster = await simulate({})
-    await using postgres = await startPostgres()
-    const url = await postgres.createDatabase()
-    await postgres.query(url, `\\include '${files.path('history.postgres.sql')}'`)
-    const config = files.write(
-      'shop.json',
-      JSON.stringify({ clusters: { shop: { addresses: cluster.addresses } } }),
-    )
-    for (const location of [files.path('history.db'), url]) {
-      const run = (...args: string[]) => preflight([...args, '--config', config, '--history', location])
-      const runs = async () =>
-        (await run('history', 'export')).stdout
-          .split('\n')
-          .map((line) => (JSON.parse(line) as { id: string }).id)
-      const before = await runs()
-      expect(await run('check', 'health/node-alive', '--record')).toMatchObject({ exitCode: 0, stderr: '' })
-      expect(new Set(await runs()).symmetricDifference(new Set(before)).size).toBe(1)
-      expect(await run('history', '--metadata', '--last', '36500d')).toMatchObject({
-        exitCode: 0,
-        stderr: '',
-      })
-    }
-  },
-)
+it.skipIf(whyNoPostgres()).each([
+  ['8040610f', 'shop'],
+  ['18532c08', 'shop'],
+  ['4ebb749b', 'production'],
+])('the histories of %s take a further run, and keep the earlier ones', async (commit, name) => {
+  const files = release(commit)
+  await using cluster = await simulate({})
+  await using postgres = await startPostgres()
+  const url = await postgres.createDatabase()
+  await postgres.query(url, `\\include '${files.path('history.postgres.sql')}'`)
+  const config = files.write(
+    'shop.json',
+    JSON.stringify({ clusters: { [name]: { addresses: cluster.addresses } } }),
+  )
+  for (const location of [files.path('history.db'), url]) {
+    const run = (...args: string[]) => preflight([...args, '--config', config, '--history', location])
+    const runs = async () =>
+      (await run('history', 'export')).stdout
+        .split('\n')
+        .map((line) => (JSON.parse(line) as { id: string }).id)
+    const before = await runs()
+    expect(await run('check', 'health/node-alive', '--record')).toMatchObject({ exitCode: 0, stderr: '' })
+    expect(new Set(await runs()).symmetricDifference(new Set(before)).size).toBe(1)
+    expect(await run('history', '--metadata', '--last', '36500d')).toMatchObject({
+      exitCode: 0,
+      stderr: '',
+    })
+  }
+})
