@@ -55,39 +55,51 @@ export const runningNodes = (components: readonly Component[]): readonly number[
     ),
   ].sort((a, b) => a - b)
 
+/**
+ * What survives any nodes of one number also survives fewer. So the search closes in from both ends, and skips the sizes in the middle, which
+ * have most of the sets. With broken connections it only goes up, because `separations` does not try every way around them.
+ */
 const findSubsystemTolerance = (
   subsystem: Subsystem,
   components: readonly Component[],
   running: readonly number[],
   broken: readonly BrokenConnection[],
 ): SubsystemTolerance => {
-  for (let size = 1; size <= running.length; size++) {
-    if (size > 1 && countOfSubsets(running.length, size) * components.length > maxTrials)
-      return { subsystem, survives: size - 1, stoppedBy: [] }
-    const stoppedBy = subsetsOf(running, size).filter(
-      (nodes) => !workWithout(components, new Set(nodes), broken),
-    )
-    if (stoppedBy.length > 0) {
-      return {
-        subsystem,
-        survives: size - 1,
-        stoppedBy: stoppedBy.slice(0, maxListed).map((nodes) => nodes.map(nodeKey)),
-      }
-    }
+  const countSets = (size: number): number => countOfSubsets(running.length, size)
+  const isAffordable = (size: number): boolean =>
+    size === 1 || countSets(size) * components.length <= maxTrials
+  let survives = 0
+  /** The smallest size that stops it, or that is not tried. */
+  let upper = 1
+  while (upper <= running.length && isAffordable(upper)) upper++
+  let stoppedBy: readonly (readonly number[])[] = []
+  while (survives + 1 < upper) {
+    const isDownCheaper = broken.length === 0 && countSets(upper - 1) < countSets(survives + 1)
+    const size = isDownCheaper ? upper - 1 : survives + 1
+    const found = subsetsOf(running, size)
+      .filter((nodes) => !workWithout(components, new Set(nodes), broken))
+      .take(maxListed)
+      .toArray()
+    if (found.length === 0) survives = size
+    else [upper, stoppedBy] = [size, found]
   }
-  return { subsystem, survives: running.length, stoppedBy: [] }
+  return { subsystem, survives, stoppedBy: stoppedBy.map((nodes) => nodes.map(nodeKey)) }
 }
 
 const countOfSubsets = (of: number, size: number): number =>
   size === 0 ? 1 : (countOfSubsets(of - 1, size - 1) * of) / size
 
-/** All subsets of this size, in order. */
-const subsetsOf = (nodes: readonly number[], size: number): readonly (readonly number[])[] =>
-  size === 0
-    ? [[]]
-    : nodes.flatMap((node, index) =>
-        subsetsOf(nodes.slice(index + 1), size - 1).map((others) => [node, ...others]),
-      )
+/** All subsets of this size, in order, each after the nodes that are already `taken`. */
+function* subsetsOf(
+  nodes: readonly number[],
+  size: number,
+  taken: readonly number[] = [],
+): Generator<readonly number[]> {
+  if (size === 0) yield taken
+  else
+    for (const [index, node] of nodes.slice(0, nodes.length - size + 1).entries())
+      yield* subsetsOf(nodes.slice(index + 1), size - 1, [...taken, node])
+}
 
 /** The same components if these nodes had another state, for example `down`. */
 export const assuming = (
