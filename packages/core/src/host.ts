@@ -40,6 +40,7 @@ export { quantileSeconds, countOf, countOlder, isOpen } from './calls/judge/seri
 export { withoutAddressFlag } from './error/address-steps.ts'
 export { jsonErrorPosition } from './error/json-position.ts'
 export { fixedShare, pValueOf } from './calls/judge/shares.ts'
+export { minRetentionMs, retentionMsOf } from './calls/retention.ts'
 export { roundedSeconds } from './calls/rounded-seconds.ts'
 export { positionOf, positionText } from './calls/positions.ts'
 export { type CallPlace, type CallReader, type DescribedCall, sqlText } from './calls/selection.ts'

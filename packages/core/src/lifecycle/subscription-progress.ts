@@ -3,11 +3,11 @@
  * @packageDocumentation
  */
 
+import { retentionMsOf } from '../calls/retention.ts'
 import type { EventCounter, SubscriptionProgress } from '../facts/earlier-run-facts.ts'
 import { facts } from '../facts/facts.ts'
 import type { Instant, Subscription } from '../model/index.ts'
 import { type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
-import { restateDurationMs } from '../words/quantities.ts'
 
 /** Consumers commit their offsets every 5 s by default, and read the later events again after a restart or a rebalance. */
 const commitMs = 10_000
@@ -90,8 +90,5 @@ const countNewEvents = (
 const findRetentionMs = ({ service, handler }: Subscription, snapshot: Snapshot): number => {
   const sink = valueOf(snapshot, facts.services)?.find(({ name }) => name === service)
   const own = sink?.handlers.find(({ name }) => name === handler)
-  if (sink === undefined || own === undefined) return 0
-  const retention =
-    own.kind === 'workflow' ? sink.workflowRetention : (own.journalRetention ?? sink.journalRetention)
-  return restateDurationMs(retention ?? '0')
+  return sink === undefined || own === undefined ? 0 : retentionMsOf(sink, own)
 }

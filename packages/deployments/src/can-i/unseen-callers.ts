@@ -1,12 +1,9 @@
 /** A change can only be called harmless if Restate would show its callers. */
-import { elapsed, type ServiceContract } from '@restate-preflight/core/host'
+import { elapsed, minRetentionMs, type ServiceContract } from '@restate-preflight/core/host'
 import { shortList } from '@restate-preflight/engine/parts'
 import type { BreakingChange } from './breaking-changes.ts'
 import type { RegisterSituation } from './register-situation.ts'
 import type { Objection } from './ruling.ts'
-
-/** Even a busy caller can pause for less than this. */
-const minRetentionMs = 3_600_000
 
 /** The breaking changes without a known caller, in handlers whose calls leave no trace, or only for a moment. */
 export const callersUnseen = (situation: RegisterSituation): readonly Objection[] => {

@@ -1,5 +1,6 @@
 import { facts } from '@restate-preflight/core'
 import { delayedSends } from '@restate-preflight/core/host'
+import { service } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { entry } from '../../test/guard-objects.ts'
 import { cluster, official, rollout, type Scene, supported, verdictIn } from '../../test/guard-scenes.ts'
@@ -78,6 +79,21 @@ describe('the first pod of an upgrade that migrates partitions', () => {
     expect(await verdictIn(accepting(sending(migrating()), 'delayed-sends'))).toMatchObject({
       outcome: 'safe',
     })
+  })
+
+  it('is denied if they would leave no trace, until an annotation accepts them', async () => {
+    const unretained = (): Scene => {
+      const scene = migrating()
+      scene.restate?.set(delayedSends, []).set(facts.services, [service({ journalRetention: null })])
+      return scene
+    }
+    const { outcome, message } = await verdictIn(unretained())
+    expect([outcome, message]).toEqual([
+      'denied',
+      expect.stringMatching(/Cart\/add.*Search the code.*accept=delayed-sends\./s),
+    ])
+    expect(message).not.toMatch(/Admin API|--accept/)
+    expect(await verdictIn(accepting(unretained(), 'delayed-sends'))).toMatchObject({ outcome: 'safe' })
   })
 
   it('is denied if they could not be read, until an annotation accepts that', async () => {

@@ -65,7 +65,7 @@ export const deniedBy = (
     return denied(answer, because, details)
   }
   // The last step names `--accept`, for which the guard has an annotation.
-  if (rule === 'custom-check' || rule === 'delayed-sends')
+  if (rule === 'custom-check' || rule === 'delayed-sends' || rule === 'sends-unread')
     return denied(answer, because, ...nextSteps.slice(0, -1).map(actionText))
   if (rule === 'check-without-result' && comparedWith?.error)
     return denied(answer, because, describeComparison(comparedWith))

@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import { releases } from '@restate-preflight/core/helpers'
 import { delayedSends } from '@restate-preflight/core/host'
-import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { clusterBuilder, type ClusterBuilder, handler, service } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { answerFor } from '../../test/answers.ts'
 import { withVersions } from '../../test/upgrades.ts'
@@ -14,6 +14,10 @@ const senders = [
 ]
 const sending = (builder = withVersions('1.7.12')) => builder.set(delayedSends, senders)
 const unread = () => withVersions('1.7.12').lose(delayedSends, undefined, 'RP4022')
+
+const serving = (fields: Parameters<typeof service>[0]) =>
+  withVersions('1.7.12').set(facts.services, [service(fields)])
+const unretained = () => serving({ journalRetention: null })
 
 const ask = (builder: ClusterBuilder, to: string, ...accepted: string[]) =>
   answerFor(builder, { step: 'upgrade', nodes: new Set([1]), to, accepted })
@@ -42,14 +46,41 @@ describe('delayed sends', () => {
     })
   })
 
-  it.each([sending, unread])('can be accepted (%#)', (cluster) => {
+  // Restate deletes such a call when it ends (`compute_retention` in `crates/types/src/schema/invocation_target.rs`).
+  it.each([
+    ['no journal retention', { journalRetention: null }],
+    ['its own retention of zero', { handlers: [handler({ journalRetention: '0s' })] }],
+    ['a retention of minutes', { journalRetention: '5m' }],
+    ['no workflow retention', { workflowRetention: '0s', handlers: [handler({ kind: 'workflow' })] }],
+  ])('leave the answer unknown if a handler has %s', (_, fields) => {
+    expect(ask(serving(fields), '1.8.2')).toMatchObject({
+      answer: 'unknown',
+      rule: 'sends-unread',
+      because: expect.stringContaining('Cart/add'),
+      consequences: ['delayed-sends'],
+    })
+  })
+
+  it('leave the answer unknown if the retentions cannot be read', () => {
+    const builder = withVersions('1.7.12').lose(facts.services, undefined, 'RP4022')
+    expect(ask(builder, '1.8.2')).toMatchObject({ answer: 'unknown', rule: 'sends-unread' })
+  })
+
+  it.each([sending, unread, unretained])('can be accepted (%#)', (cluster) => {
     const { answer, notes } = ask(cluster(), '1.8.2', 'delayed-sends')
     expect([answer, notes[0]]).toEqual(['yes', expect.stringMatching(/^Accepted: a delayed send/)])
   })
 
   it.each([
     ['there are none', withVersions('1.7.12'), '1.8.2'],
+    ['there were none within a retention of an hour', serving({ journalRetention: '1h' }), '1.8.2'],
+    [
+      'there were none to a workflow without journals',
+      serving({ journalRetention: null, workflowRetention: '1d', handlers: [handler({ kind: 'workflow' })] }),
+      '1.8.2',
+    ],
     ['the upgrade migrates nothing', sending(), '1.7.14'],
+    ['they leave no trace, and the upgrade migrates nothing', unretained(), '1.7.14'],
     ['the nodes already run 1.8', sending(withVersions('1.8.1')), '1.8.2'],
     ['the partitions have migrated on 1.7', sending(clusterBuilder({ version: '1.7.12' })), '1.8.2'],
   ])('are no obstacle if %s', (_, cluster, to) => {

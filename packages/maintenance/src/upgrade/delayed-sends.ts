@@ -4,9 +4,12 @@ import {
   delayedSends,
   elapsed,
   factOf,
+  minRetentionMs,
   type Release,
+  retentionMsOf,
   toAction,
 } from '@restate-preflight/core/host'
+import { shortList } from '@restate-preflight/engine/parts'
 import { type RuleAnswer, noDetails, sameQuestion } from '../question/question.ts'
 import { whyUncounted } from './ended-calls.ts'
 import { hasMigrated } from './migration.ts'
@@ -41,11 +44,12 @@ export const judgeDelayedSends = ({ snapshot, question }: VersionSituation): Rul
   }
 }
 
-/** It could not be read whether there are delayed sends. The guard asks about a stop, and has its own advice. */
-export const judgeUnreadSends = ({ parts, snapshot, question }: VersionSituation): RuleAnswer | null => {
+/** It could not be read whether there are delayed sends. The guard asks about a stop, and has its own advice for a read that failed. */
+export const judgeUnreadSends = (situation: VersionSituation): RuleAnswer | null => {
+  const { parts, snapshot, question } = situation
   const { step, to, accepted } = question
   const because = step === 'upgrade' && to !== undefined ? whySendsUnread(snapshot, to, accepted) : null
-  if (because === null) return null
+  if (because === null) return judgeUnretainedSends(situation)
   return {
     ...noDetails,
     answer: 'unknown',
@@ -67,10 +71,11 @@ export const whySendsUnread = (
   to: string,
   accepted: readonly string[] = [],
 ): string | null => {
-  const sends = factOf(snapshot, delayedSends)
-  if (sends.status === 'collected' || accepted.includes(acceptsDelayedSends) || !mayCrash(snapshot, to))
-    return null
-  return `${describeCrash(to)}, and the calls could not be read: ${whyUncounted(sends.error)}`
+  const unread = [factOf(snapshot, delayedSends), factOf(snapshot, facts.services)].find(
+    (fact) => fact.status === 'unavailable',
+  )
+  if (unread === undefined || accepted.includes(acceptsDelayedSends) || !mayCrash(snapshot, to)) return null
+  return `${describeCrash(to)}, and the calls could not be read: ${whyUncounted(unread.error)}`
 }
 
 /** Whether a partition has yet to run a migration during which a delayed send can crash it. */
@@ -85,6 +90,31 @@ export const findCrashingMigration = (ahead: readonly Release[]): Release['migra
   ahead.some(({ fixesDelayedSends }) => fixesDelayedSends)
     ? undefined
     : ahead.find(({ migration }) => migration?.crashesOnDelayedSends)?.migration
+
+/** A send leaves no trace once Restate has deleted its call. */
+const judgeUnretainedSends = ({ snapshot, question }: VersionSituation): RuleAnswer | null => {
+  const { to, accepted = [] } = question
+  if (to === undefined || accepted.includes(acceptsDelayedSends) || !mayCrash(snapshot, to)) return null
+  const targets = (valueOf(snapshot, facts.services) ?? []).flatMap((service) =>
+    service.handlers
+      .filter((handler) => retentionMsOf(service, handler) < minRetentionMs)
+      .map(({ name }) => `${service.name}/${name}`),
+  )
+  if (targets.length === 0) return null
+  const names = shortList(targets)
+  return {
+    ...noDetails,
+    answer: 'unknown',
+    because: `${describeCrash(to)}, and earlier sends cannot be seen, because Restate keeps the ended calls of ${names} for less than an hour`,
+    nextSteps: [
+      {
+        text: `Search the code of the callers of ${names} for delayed sends, and keep them from making any until all nodes run ${to}.`,
+      },
+    ],
+    consequences: [acceptsDelayedSends],
+    isFinal: true,
+  }
+}
 
 const describeCrash = (to: string): string =>
   `a delayed send during the migration to Restate ${to} can permanently crash all replicas of a partition`
