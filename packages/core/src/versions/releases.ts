@@ -150,7 +150,7 @@ export const releases: readonly Release[] = [
       msPer100000Calls: 3_000,
       manyCalls: 10_000_000,
       shortcut:
-        'To shorten the pause, first restart all nodes with 1.7.11 or later, experimental-enable-vqueues and experimental-enable-vqueues-migration-skip-completed. Upgrade when most completed calls have expired.',
+        'To shorten the pause, first restart all nodes with 1.7.11 or later, experimental-enable-vqueues and experimental-enable-vqueues-migration-skip-completed. Stop all delayed sends during that restart, because it migrates the open calls, and a delayed send can then permanently crash a partition. Upgrade when most completed calls have expired.',
       crashesOnDelayedSends: true,
     },
     wayBack: {

@@ -171,6 +171,12 @@ describe('the migration', () => {
     expect(notesOf(beforeUpgrade({ largest: 11_000_000 }), '1.8.1')).toContain('To shorten the pause')
   })
 
+  // `version_barrier.rs` of v1.7.14 keeps the timers of its batch, like that of v1.8.1 (Restate's commit 4db7345de).
+  it('is only split with the advice to stop delayed sends, because the first step can crash too', () => {
+    const { nextSteps } = ask(beforeUpgrade({ largest: 4_000_000 }), '1.8.1', { downtimeMs: 1_000 })
+    expect(nextSteps.at(-1)?.text).toMatch(/^To shorten the pause.*Stop all delayed sends/)
+  })
+
   it('has no estimate if the calls were not counted', () => {
     const notes = notesOf(withVersions('1.7.12'), '1.8.1')
     expect(notes).toContain('The calls could not be counted: the snapshot does not contain them.')
