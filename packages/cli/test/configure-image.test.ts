@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
 import { sourceOf, testClock } from '@restate-preflight/engine/test/runs'
-import { judgeVersionChange } from '@restate-preflight/maintenance'
+import { judgeSettingChange, judgeVersionChange } from '@restate-preflight/maintenance'
 import { canIConfigure, type Examination } from '@restate-preflight/node-settings'
 import { type ClusterBuilder, clusterBuilder, deployment, service } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
@@ -32,6 +32,7 @@ const ask = (cluster: ClusterBuilder, name: string, { node = '', accept = [] as 
     source: sourceOf(cluster).source,
     hostName: 'laptop',
     judgeVersion: judgeVersionChange,
+    judgeSettings: judgeSettingChange,
     signal: new AbortController().signal,
     clock: testClock().clock,
   })

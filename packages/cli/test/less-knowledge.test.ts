@@ -3,7 +3,7 @@ import { defineCheck, definePlugin, facts, type Snapshot, valueOf } from '@resta
 import { deploymentFacts, type Recording } from '@restate-preflight/core/host'
 import { canIDeployment, type DeploymentQuestion, verify } from '@restate-preflight/deployments'
 import { parseCondition, planChecks, recordedSource, type Report, waitFor } from '@restate-preflight/engine'
-import { canI, type CanIReport, judgeVersionChange } from '@restate-preflight/maintenance'
+import { canI, type CanIReport, judgeSettingChange, judgeVersionChange } from '@restate-preflight/maintenance'
 import { canIConfigure } from '@restate-preflight/node-settings'
 import { headlineOf, pretty, statusPretty } from '@restate-preflight/reporters'
 import { clusterBuilder, deployment, outcomes, service } from '@restate-preflight/testkit'
@@ -266,6 +266,7 @@ const commands: Readonly<Record<string, Command>> = {
         accept: [],
         hostName: '',
         judgeVersion: judgeVersionChange,
+        judgeSettings: judgeSettingChange,
       }),
     )
   },

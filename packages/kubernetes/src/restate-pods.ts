@@ -81,7 +81,7 @@ const isRestate = ({ ports = [], env = [] }: V1Container): boolean =>
   env.some(({ name }) => name === 'RESTATE_ADVERTISED_ADDRESS')
 
 /** The variables whose values follow from the pod itself. Those from secrets and ConfigMaps are left out, with all that refer to them. */
-const environmentOf = ({ env = [] }: V1Container, pod: V1Pod): ReadonlyMap<string, string> => {
+export const environmentOf = ({ env = [] }: V1Container, pod: V1Pod): ReadonlyMap<string, string> => {
   const fields = new Map([
     ['metadata.name', pod.metadata?.name],
     ['metadata.namespace', pod.metadata?.namespace],

@@ -54,6 +54,8 @@ export interface Migration {
   readonly shortcut: string
   /** A delayed send that arrives while a node takes over a partition can start twice. All replicas then crash, also after a restart. */
   readonly crashesOnDelayedSends?: true
+  /** The setting with which earlier versions run it, and the first of these versions. */
+  readonly optIn?: { readonly setting: SettingName; readonly since: string }
 }
 
 /** What a downgrade needs. */

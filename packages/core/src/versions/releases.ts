@@ -152,6 +152,7 @@ export const releases: readonly Release[] = [
       shortcut:
         'To shorten the pause, first restart all nodes with 1.7.11 or later, experimental-enable-vqueues and experimental-enable-vqueues-migration-skip-completed. Stop all delayed sends during that restart, because it migrates the open calls, and a delayed send can then permanently crash a partition. Upgrade when most completed calls have expired.',
       crashesOnDelayedSends: true,
+      optIn: { setting: 'experimental-enable-vqueues', since: '1.7.3' },
     },
     wayBack: {
       version: '1.7.3',

@@ -22,6 +22,7 @@ import {
 import { silentNodesIn } from './silent-nodes.ts'
 import type { State } from './state.ts'
 import { isOperated } from './stateful-set.ts'
+import { settingsBegunBy } from './turned-on.ts'
 import { allowed, type GuardVerdict, withOverrides } from './verdict.ts'
 import { findFault, type NodeFault } from './voluntary.ts'
 
@@ -112,6 +113,7 @@ const askCanI = async (
     step,
     nodes: { names },
     to,
+    turnsOn: settingsBegunBy(seen),
     alreadyDown,
     downtimeMs,
     accepted: acceptedIn(seen),
@@ -120,7 +122,7 @@ const askCanI = async (
   const unreadCalls =
     to === undefined
       ? null
-      : (findUnreadCalls(snapshot, to)?.because ?? whySendsUnread(snapshot, to, acceptedIn(seen)))
+      : (findUnreadCalls(snapshot, to)?.because ?? whySendsUnread(snapshot, { to }, acceptedIn(seen)))
   const verdict = firstVerdict(answerRules, { ...seen, question, report, unreadCalls }) ?? {
     ...allowed(
       'safe',

@@ -2,8 +2,16 @@ import { facts } from '@restate-preflight/core'
 import { delayedSends } from '@restate-preflight/core/host'
 import { service } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
-import { entry } from '../../test/guard-objects.ts'
-import { cluster, official, rollout, type Scene, supported, verdictIn } from '../../test/guard-scenes.ts'
+import { entry, pod } from '../../test/guard-objects.ts'
+import {
+  cluster,
+  official,
+  remove,
+  rollout,
+  type Scene,
+  supported,
+  verdictIn,
+} from '../../test/guard-scenes.ts'
 
 const verdict = ({ restate = cluster(), ...scene }: Scene) =>
   verdictIn({
@@ -45,7 +53,7 @@ describe('a guard that cannot read the Admin API', () => {
   })
 })
 
-describe('the first pod of an upgrade that migrates partitions', () => {
+describe('the first pod of a rollout that migrates partitions', () => {
   const migrating = (scene: Scene = supported()): Scene => {
     for (const admin of ['N1', 'N2', 'N3'])
       scene.restate?.change(
@@ -102,5 +110,66 @@ describe('the first pod of an upgrade that migrates partitions', () => {
       message: expect.stringMatching(/^Unknown: a delayed send .*accept=unread-calls\./),
     })
     expect(await verdictIn(accepting(migrating()))).toMatchObject({ outcome: 'safe' })
+  })
+
+  // Since v1.7.3, this variable starts the same migration (`become_leader` in `crates/worker/src/partition/leadership/mod.rs`).
+  describe('with a setting', () => {
+    const specWith = (tag: string, value?: string) => ({
+      containers: [
+        {
+          name: 'restate',
+          image: official(tag),
+          env: value === undefined ? [] : [{ name: 'RESTATE_EXPERIMENTAL_ENABLE_VQUEUES', value }],
+        },
+      ],
+    })
+    const podWith = (ordinal: number, tag: string, value?: string) => ({
+      ...pod(ordinal),
+      object: { ...pod(ordinal).object, spec: specWith(tag, value) },
+    })
+    const switching = ({
+      versions = ['1.7.12'],
+      to = '1.7.12',
+      value = 'true',
+      partition = 0,
+    } = {}): Scene => {
+      const [from = ''] = versions
+      const scene = rollout(versions, official(from), official(to), partition)
+      const spec = { selector: {}, ...scene.statefulSet?.spec, template: { spec: specWith(to, value) } }
+      return { ...scene, statefulSet: { ...scene.statefulSet, spec } }
+    }
+    const atRisk = (scene: Scene) => sending(migrating(scene))
+
+    it.each([
+      ['after delayed sends', () => atRisk(switching()), /^No: .*from Cart to Mail\/remind/],
+      ['with a new patch version', () => atRisk(switching({ versions: ['1.7.2'] })), /^No: /],
+      ['if the sends could not be read', () => migrating(switching()), /^Unknown: /],
+      [
+        'if they could not be read for a new patch version',
+        () => migrating(switching({ to: '1.7.14' })),
+        /^Unknown: /,
+      ],
+    ])('is denied %s, until an annotation accepts them', async (_, scene, start) => {
+      const { outcome, message } = await verdictIn(scene())
+      expect([outcome, message]).toEqual(['denied', expect.stringMatching(start)])
+      expect(message).toMatch(/until all nodes run with experimental-enable-vqueues.*accept=delayed-sends\./s)
+      expect(await verdictIn(accepting(scene(), 'delayed-sends'))).toMatchObject({ outcome: 'safe' })
+    })
+
+    const quiet = migrating(switching())
+    quiet.restate?.set(delayedSends, [])
+
+    it.each<[string, Scene]>([
+      ['there were no sends', quiet],
+      ['the partitions have migrated', sending(switching())],
+      ['the setting is off', atRisk(switching({ value: 'false' }))],
+      ['the pod keeps its revision', atRisk(switching({ partition: 1 }))],
+      ['the pod already has it', { ...atRisk(switching()), change: remove(podWith(0, '1.7.12', 'true')) }],
+      ['it is a later pod', { ...atRisk(switching()), pods: [pod(0), pod(1), podWith(2, '1.7.12', 'true')] }],
+      ['the nodes run 1.8', atRisk(switching({ versions: ['1.8.1'], to: '1.8.1' }))],
+      ['it is a rollback', atRisk(switching({ versions: ['1.8.1', '1.7.12', '1.7.12'] }))],
+    ])('is allowed if %s', async (_, scene) => {
+      await expect(verdictIn(scene)).resolves.toMatchObject({ outcome: 'safe' })
+    })
   })
 })

@@ -30,7 +30,9 @@ import { type NodeSituation, situationOf } from '../question/situation.ts'
 import { withStoredCalls } from '../upgrade/with-stored-calls.ts'
 
 export interface AskInput
-  extends Pick<DriveInput, 'source' | 'history' | 'signal' | 'clock'>, Pick<Question, 'to' | 'accepted'> {
+  extends
+    Pick<DriveInput, 'source' | 'history' | 'signal' | 'clock'>,
+    Pick<Question, 'to' | 'turnsOn' | 'accepted'> {
   /** The step that is asked about, if it is known before the first read. Default: an upgrade if `to` is set. */
   readonly step?: Question['step']
   /** Only checks with `facts.step` or a `keepNodesRunning` message run. */
@@ -73,12 +75,13 @@ export const askCluster = (input: AskInput): Promise<Asked> => {
     progressOf: (judged, { leftMs }) => ({ judged, leftMs }),
   })
   const source = withMemberReads(input.source, input.clock, input)
+  const { step = 'upgrade', to, turnsOn = [], accepted } = input
   return drive(untilYes, {
     ...input,
     source:
-      input.to === undefined
+      to === undefined && turnsOn.length === 0
         ? source
-        : withStoredCalls(source, { step: input.step ?? 'upgrade', to: input.to, accepted: input.accepted }),
+        : withStoredCalls(source, { step, to, turnsOn, accepted }),
     onProgress: (progress) =>
       'judged' in progress
         ? input.onAnswer?.(progress.judged, progress.leftMs)

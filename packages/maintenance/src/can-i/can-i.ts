@@ -18,7 +18,7 @@ export interface CanIInput
       AskInput,
       'source' | 'history' | 'checks' | 'signal' | 'clock' | 'onWait' | 'onAnswer' | 'weakMembers'
     >,
-    Pick<Question, 'step' | 'to' | 'downtimeMs' | 'accepted' | 'withLargest'> {
+    Pick<Question, 'step' | 'to' | 'turnsOn' | 'downtimeMs' | 'accepted' | 'withLargest'> {
   readonly tool: CanIReport['tool']
   readonly nodes: NodeWords
   /**
@@ -76,7 +76,7 @@ const isRefusedAtOnce = (snapshot: Snapshot, input: CanIInput): boolean => {
 
 const resolveQuestion = (
   snapshot: Snapshot,
-  { step, nodes: words, alreadyDown = [], to, downtimeMs, accepted, withLargest }: CanIInput,
+  { step, nodes: words, alreadyDown = [], to, turnsOn, downtimeMs, accepted, withLargest }: CanIInput,
 ): Question => {
   const found = nodesNamed(snapshot, words)
   if ('problem' in found)
@@ -89,6 +89,7 @@ const resolveQuestion = (
     ambiguities,
     alreadyDown: nodesMatching(snapshot, alreadyDown).difference(nodes),
     to,
+    turnsOn,
     downtimeMs,
     accepted,
     withLargest,

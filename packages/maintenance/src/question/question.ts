@@ -18,6 +18,8 @@ export interface Question {
   readonly isForPlan?: boolean
   /** The new version, for an upgrade. */
   readonly to?: string | undefined
+  /** The settings that the step turns on. Default: none. */
+  readonly turnsOn?: readonly string[] | undefined
   /** How long calls may wait until nodes that restart are back, in milliseconds. Default: not at all. */
   readonly downtimeMs?: number | undefined
   /** The refusals that the operator overrides, as in `--accept`. Default: none. */

@@ -11,16 +11,14 @@ import {
 } from '@restate-preflight/core/host'
 import type { SnapshotSource } from '@restate-preflight/engine'
 import type { Question } from '../question/question.ts'
-import { acceptsDelayedSends, mayCrash } from './delayed-sends.ts'
+import { acceptsDelayedSends, findCrashRisk } from './delayed-sends.ts'
 import { endedProtocol, mayHaveEndedCalls } from './ended-calls.ts'
 import { migrationAhead } from './migration.ts'
 
-interface Upgrade extends Pick<Question, 'step' | 'accepted'> {
-  readonly to: string
-}
+type Upgrade = Pick<Question, 'step' | 'to' | 'turnsOn' | 'accepted'>
 
 /**
- * A source whose snapshots have the calls that an upgrade would end, migrate or crash on. Counting them takes seconds for each million, so it is only
+ * A source whose snapshots have the calls that an upgrade or a new setting would end, migrate or crash on. Counting them takes seconds for each million, so it is only
  * repeated while calls may be in the way. New calls do not start with a protocol that is about to end.
  */
 export const withStoredCalls = (source: SnapshotSource, upgrade: Upgrade): SnapshotSource => {
@@ -61,11 +59,12 @@ export const withStoredCalls = (source: SnapshotSource, upgrade: Upgrade): Snaps
 const sendsMaxAgeMs = 30_000
 
 /** A user whose cluster is too large to scan in time can accept the sends. */
-const needsSends = (snapshot: Snapshot, { to, accepted = [] }: Upgrade): boolean =>
-  !accepted.includes(acceptsDelayedSends) && mayCrash(snapshot, to)
+const needsSends = (snapshot: Snapshot, upgrade: Upgrade): boolean =>
+  upgrade.accepted?.includes(acceptsDelayedSends) !== true && findCrashRisk(snapshot, upgrade) !== null
 
 /** The guard asks about a stop, and has too little time to count calls for an estimate. */
 const needsCalls = (snapshot: Snapshot, { step, to }: Upgrade): boolean => {
+  if (to === undefined) return false
   const protocol = endedProtocol(snapshot, to)
   if (protocol !== null && mayHaveEndedCalls(snapshot, protocol)) return true
   const configuration = valueOf(snapshot, facts.nodesConfiguration)
@@ -73,6 +72,7 @@ const needsCalls = (snapshot: Snapshot, { step, to }: Upgrade): boolean => {
 }
 
 const isSettled = (snapshot: Snapshot, { to }: Upgrade): boolean => {
+  if (to === undefined) return true
   const protocol = endedProtocol(snapshot, to) ?? 0
   const started = valueOf(snapshot, storedCalls)?.started
   return started?.every((calls) => calls.protocol > protocol) ?? !mayHaveEndedCalls(snapshot, protocol)

@@ -40,6 +40,7 @@ const ask = ({ given = {}, problems = [], cluster, accept = [], hostName = 'lapt
     source: cluster === undefined ? null : sourceOf(cluster).source,
     hostName,
     judgeVersion: () => Promise.reject(new Error('there is no image')),
+    judgeSettings: async () => null,
     signal: new AbortController().signal,
     clock: testClock().clock,
   })

@@ -20,6 +20,7 @@ import { type ClusterFit, compareWithCluster } from './compare-with-cluster.ts'
 import type { CanIConfigureReport, SettingProblem } from './configure-report.ts'
 import type { Examination } from './examination.ts'
 import { compareImage, type VersionJudge } from './image-version.ts'
+import { compareTurnedOn, type SettingsJudge } from './turned-on.ts'
 
 export interface CanIConfigureInput extends Pick<CanIConfigureReport, 'tool' | 'files' | 'settings'> {
   /** One for each server that the files define. */
@@ -31,6 +32,7 @@ export interface CanIConfigureInput extends Pick<CanIConfigureReport, 'tool' | '
   /** The name of this machine, which is the default name of a node on it. */
   readonly hostName: string
   readonly judgeVersion: VersionJudge
+  readonly judgeSettings: SettingsJudge
   readonly signal: AbortSignal
   readonly clock: Clock
 }
@@ -45,7 +47,10 @@ export const canIConfigure = async (input: CanIConfigureInput): Promise<CanIConf
   if (source !== null && snapshot !== undefined) {
     for (const one of applied) comparisons.push(compareWithCluster(one, snapshot, input.hostName))
     for (const one of examinations)
-      comparisons.push(await compareImage(one, { source, snapshot, signal }, input.judgeVersion))
+      comparisons.push(
+        await compareImage(one, { source, snapshot, signal }, input.judgeVersion),
+        ...(await compareTurnedOn(one, { source, snapshot, signal }, input.judgeSettings)),
+      )
   }
   const problems = distinct([...examinations, ...comparisons].flatMap((one) => one.problems)).toSorted(
     (a, b) =>
@@ -123,12 +128,14 @@ const rules: Readonly<Record<SettingProblem['rule'], SettingRule>> = {
   'cut-off-from-data': { rank: 2, answer: 'no', canBeAccepted: true },
   'cluster-splits': { rank: 2, answer: 'no', canBeAccepted: true },
   'operator-refuses': { rank: 2, answer: 'no', canBeAccepted: true },
+  'delayed-sends': { rank: 2, answer: 'no', canBeAccepted: true },
   'key-ignored': { rank: 3, answer: 'no', canBeAccepted: true },
   'value-ignored': { rank: 3, answer: 'no', canBeAccepted: true },
   'not-finished': { rank: 4, answer: 'unknown', canBeAccepted: false },
   'cluster-unread': { rank: 5, answer: 'unknown', canBeAccepted: false },
   'node-name-unknown': { rank: 6, answer: 'unknown', canBeAccepted: true },
   'version-unknown': { rank: 6, answer: 'unknown', canBeAccepted: true },
+  'sends-unread': { rank: 6, answer: 'unknown', canBeAccepted: true },
 }
 
 const acceptedAs = ({ rule, key }: SettingProblem): string | null => (rules[rule].canBeAccepted ? key : null)
@@ -166,6 +173,10 @@ const becauseOf = (
       return 'the nodes may not form one cluster'
     case 'operator-refuses':
       return 'restate-operator would not provision the cluster'
+    case 'delayed-sends':
+      return 'the settings start a migration that delayed sends can crash'
+    case 'sends-unread':
+      return 'the settings start a migration, and it is not known whether delayed sends can crash it'
     case 'key-ignored':
     case 'value-ignored':
       return `${restate} ignores ${share(ignored)}`
@@ -178,7 +189,10 @@ const becauseOf = (
 }
 
 const stepsFor = (blockers: readonly SettingProblem[]): readonly ActionText[] => {
-  const keys = blockers.map(acceptedAs)
+  // Delayed sends have their own steps, because the setting itself is correct.
+  const keys = blockers
+    .filter(({ rule }) => rule !== 'delayed-sends' && rule !== 'sends-unread')
+    .map(acceptedAs)
   if (blockers.some(({ rule }) => rule === 'file-refused' || rule === 'value-refused'))
     return ['Correct the settings, and ask again.']
   const [key, ...others] = keys.filter((one) => one !== null)

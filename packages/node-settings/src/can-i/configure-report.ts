@@ -41,10 +41,12 @@ export interface SettingProblem {
     | 'cut-off-from-data'
     | 'cluster-splits'
     | 'operator-refuses'
+    | 'delayed-sends'
     | 'key-ignored'
     | 'value-ignored'
     | 'node-name-unknown'
     | 'version-unknown'
+    | 'sends-unread'
     | 'cluster-unread'
     | 'not-finished'
   /** The key with its tables, the name of the variable, or `image`; null if the problem is not about one setting. */

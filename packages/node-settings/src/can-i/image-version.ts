@@ -13,7 +13,7 @@ import type { ClusterFit } from './compare-with-cluster.ts'
 import { type Examination, type Image, settingProblem } from './examination.ts'
 
 /** What was read of a cluster, and from where. */
-interface Reading {
+export interface Reading {
   readonly source: SnapshotSource
   readonly snapshot: Snapshot
   readonly signal: AbortSignal
@@ -37,8 +37,7 @@ export const compareImage = async (
   const unchanged = { problems: [], notes: [], steps: [] }
   const cluster = valueOf(reading.snapshot, facts.nodesConfiguration)
   if (image === undefined || cluster === undefined || !isNumberedLikeRestate(image)) return unchanged
-  const named = cluster.nodes.filter(({ name }) => name === applied?.get('node-name')?.value)
-  const nodes = named.length > 0 ? named : cluster.nodes
+  const nodes = nodesWith(applied, cluster)
   if (nodes.every(({ binaryVersion }) => hasTag(binaryVersion, image.tag))) return unchanged
 
   const { file, line, tag } = image
@@ -52,6 +51,15 @@ export const compareImage = async (
   const rule = refusal.answer === 'no' ? 'version-unsupported' : 'version-unknown'
   const problem = settingProblem(rule, reason, { key: 'image', file, line, details: [`${refusal.because}.`] })
   return { problems: [problem], notes: [], steps: refusal.nextSteps }
+}
+
+/** The node that the settings name, or else all nodes. */
+export const nodesWith = (
+  applied: Examination['applied'],
+  { nodes }: NodesConfiguration,
+): NodesConfiguration['nodes'] => {
+  const named = nodes.filter(({ name }) => name === applied?.get('node-name')?.value)
+  return named.length > 0 ? named : nodes
 }
 
 /** Older servers do not report their version. */

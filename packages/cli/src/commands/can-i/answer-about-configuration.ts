@@ -3,7 +3,7 @@ import type { Settings } from '@restate-preflight/config'
 import { counted, PreflightError } from '@restate-preflight/core'
 import { isBuiltin } from '@restate-preflight/core/host'
 import { systemClock } from '@restate-preflight/engine'
-import { judgeVersionChange } from '@restate-preflight/maintenance'
+import { judgeSettingChange, judgeVersionChange } from '@restate-preflight/maintenance'
 import {
   canIConfigure,
   canIConfigureForCi,
@@ -63,6 +63,7 @@ export const answerAboutConfiguration = async (
     source,
     hostName: hostname(),
     judgeVersion: judgeVersionChange,
+    judgeSettings: judgeSettingChange,
     signal: run.signal,
     clock: systemClock,
   })
