@@ -2,8 +2,11 @@ import { facts } from '@restate-preflight/core'
 import { type StoredCalls, delayedSends, storedCalls } from '@restate-preflight/core/host'
 import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 
-/** Three nodes that have not migrated. Those without a version of their own have the first one. */
-export const withVersions = (...versions: readonly (string | null)[]): ClusterBuilder =>
+/** The three nodes report these features for each partition. */
+export const withFeatures = (
+  cluster: ClusterBuilder,
+  featuresOf: (partitionId: number) => readonly string[],
+): ClusterBuilder =>
   ['N1', 'N2', 'N3'].reduce(
     (builder, admin) =>
       builder.change(
@@ -13,11 +16,23 @@ export const withVersions = (...versions: readonly (string | null)[]): ClusterBu
           nodes: view.nodes.map((node) =>
             node.state === 'dead'
               ? node
-              : { ...node, partitions: node.partitions.map((own) => ({ ...own, enabledFeatures: [] })) },
+              : {
+                  ...node,
+                  partitions: node.partitions.map((own) => ({
+                    ...own,
+                    enabledFeatures: featuresOf(own.partitionId),
+                  })),
+                },
           ),
         }),
         admin,
       ),
+    cluster,
+  )
+
+/** Three nodes that have not migrated. Those without a version of their own have the first one. */
+export const withVersions = (...versions: readonly (string | null)[]): ClusterBuilder =>
+  withFeatures(
     clusterBuilder({ version: '1.7.12' })
       .change(facts.nodesConfiguration, (configuration) => ({
         ...configuration,
@@ -27,6 +42,7 @@ export const withVersions = (...versions: readonly (string | null)[]): ClusterBu
         })),
       }))
       .set(delayedSends, []),
+    () => [],
   )
 
 /** Three nodes with 1.7.12, whose calls were counted. The other partitions have as many calls together as the largest one. */

@@ -47,6 +47,8 @@ export type SettingChange = { readonly name: string } & (
 export interface Migration {
   /** The feature of partitions that have migrated. */
   readonly feature: string
+  /** The feature of partitions that have only migrated their open calls. */
+  readonly partialFeature?: string
   /** For one partition. `npm run bench -- migration` measures it. */
   readonly msPer100000Calls: number
   /** Above this number of calls in a partition, Restate recommends `shortcut`. */

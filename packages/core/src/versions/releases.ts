@@ -147,6 +147,7 @@ export const releases: readonly Release[] = [
     ],
     migration: {
       feature: 'vqueues',
+      partialFeature: 'vqueues_skip_completed',
       msPer100000Calls: 3_000,
       manyCalls: 10_000_000,
       shortcut:

@@ -4,7 +4,7 @@ import { delayedSends } from '@restate-preflight/core/host'
 import { clusterBuilder, type ClusterBuilder, handler, service } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { answerFor } from '../../test/answers.ts'
-import { withVersions } from '../../test/upgrades.ts'
+import { withFeatures, withVersions } from '../../test/upgrades.ts'
 import { findCrashingMigration } from './delayed-sends.ts'
 import { withStoredCalls } from './with-stored-calls.ts'
 
@@ -85,6 +85,15 @@ describe('delayed sends', () => {
     ['the partitions have migrated on 1.7', sending(clusterBuilder({ version: '1.7.12' })), '1.8.2'],
   ])('are no obstacle if %s', (_, cluster, to) => {
     expect(ask(cluster, to).answer).toBe('yes')
+  })
+
+  // `is_vqueues_enabled` in `crates/worker-api/src/processor/features.rs` holds for this feature too, so a delayed send gets no timer.
+  it.each([
+    ['all partitions', () => true, 'yes'],
+    ['only one partition', (id: number) => id === 0, 'no'],
+  ])('are judged by whether the open calls have migrated: %s', (_, hasMigrated, answer) => {
+    const cluster = withFeatures(sending(), (id) => (hasMigrated(id) ? ['vqueues_skip_completed'] : []))
+    expect(ask(cluster, '1.8.2').answer).toBe(answer)
   })
 
   it('are no obstacle on the way to a release with the fix', () => {

@@ -15,7 +15,7 @@ import type { NodesConfiguration } from '@restate-preflight/core/model'
 import { shortList } from '@restate-preflight/engine/parts'
 import { type Question, type RuleAnswer, noDetails, sameQuestion } from '../question/question.ts'
 import { whyUncounted } from './ended-calls.ts'
-import { hasMigrated } from './migration.ts'
+import { hasMigratedOpenCalls } from './migration.ts'
 import { releasesAhead, type VersionSituation } from './path.ts'
 
 type Change = Pick<Question, 'to' | 'turnsOn'>
@@ -105,7 +105,7 @@ export const whySendsUnread = (
 export const findCrashRisk = (snapshot: Snapshot, change: Change): CrashRisk | null => {
   const configuration = valueOf(snapshot, facts.nodesConfiguration)
   const risk = configuration && (riskOfVersion(configuration, change) ?? riskOfSetting(configuration, change))
-  return risk && !hasMigrated(valuesOf(snapshot, facts.clusterState), risk.migration) ? risk : null
+  return risk && !hasMigratedOpenCalls(valuesOf(snapshot, facts.clusterState), risk.migration) ? risk : null
 }
 
 /** The migration of these rows that has the fault, unless one of them has the fix. */

@@ -100,8 +100,17 @@ const estimateMs = ({ snapshot }: KnownSituation, { msPer100000Calls }: Migratio
 
 const estimateText = (ms: number): string => (ms < noticeableMs ? 'under 1 s' : `about ${elapsed(ms)}`)
 
+type Views = KnownSituation['parts']['views']
+
+/** Whether these views show that all partitions have migrated at least their open calls. */
+export const hasMigratedOpenCalls = (views: Views, { feature, partialFeature }: Migration): boolean =>
+  allPartitionsHave(views, (own) => own === feature || own === partialFeature)
+
 /** Whether these views show that all partitions have run a migration. */
-export const hasMigrated = (views: KnownSituation['parts']['views'], { feature }: Migration): boolean => {
+const hasMigrated = (views: Views, { feature }: Migration): boolean =>
+  allPartitionsHave(views, (own) => own === feature)
+
+const allPartitionsHave = (views: Views, isWanted: (feature: string) => boolean): boolean => {
   const replicas = [...views.values()].flatMap(({ nodes }) =>
     nodes.flatMap((node) => (node.state === 'alive' ? node.partitions : [])),
   )
@@ -109,7 +118,7 @@ export const hasMigrated = (views: KnownSituation['parts']['views'], { feature }
   const partitions = [...Map.groupBy(replicas, ({ partitionId }) => partitionId).values()]
   return (
     partitions.length > 0 &&
-    partitions.every((own) => own.some(({ enabledFeatures }) => enabledFeatures?.includes(feature)))
+    partitions.every((own) => own.some(({ enabledFeatures }) => enabledFeatures?.some(isWanted)))
   )
 }
 
