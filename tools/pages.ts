@@ -1,4 +1,5 @@
 import type { Check, Plugin } from '@restate-preflight/core'
+import { releases, releasesOfMinor } from '@restate-preflight/core/helpers'
 import { confirmationOf, markdownTable } from '@restate-preflight/core/host'
 import { serverVersions } from '@restate-preflight/local-cluster'
 import { pageProblems } from '@restate-preflight/testkit'
@@ -100,15 +101,17 @@ const loadPlugins = async (): Promise<readonly LoadedPlugin[]> => {
   )
 }
 
-/** The README with the tested versions. */
+/** The README with the versions that ran, and the newest ones that did not. */
 const readme = (screens: ReadonlyMap<string, string>): readonly [path: string, content: string] => {
   const path = join(root, 'README.md')
-  const versions = new Intl.ListFormat('en-GB').format(serverVersions)
+  const words = new Intl.ListFormat('en-GB')
+  const unrun = releases
+    .filter((release) => release.isTested !== true && releasesOfMinor(release.version).at(-1) === release)
+    .map(({ version }) => version)
+  const onlyRead = ` Of ${words.format(unrun.toReversed())}, only the release notes and the source were read.`
+  const versions = `Tested with Restate ${words.format(serverVersions)}.${unrun.length === 0 ? '' : onlyRead}`
   const between = /(?<=<!-- generated: versions -->)[^]*?(?=<!-- \/generated -->)/
-  return [
-    path,
-    (screens.get(path) ?? readFileSync(path, 'utf8')).replace(between, `Tested with Restate ${versions}.`),
-  ]
+  return [path, (screens.get(path) ?? readFileSync(path, 'utf8')).replace(between, versions)]
 }
 
 const reference = (plugins: readonly LoadedPlugin[]): readonly [path: string, content: string] => {
