@@ -1,4 +1,4 @@
-# Builds an image with restate-preflight from this repository: docker build -t registry.example/restate-preflight:0.2.0 .
+# Builds an image with restate-preflight from this repository: docker build -t registry.example/restate-preflight:0.3.0 .
 FROM node:26-slim AS build
 WORKDIR /source
 COPY . .

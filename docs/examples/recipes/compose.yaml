@@ -1,7 +1,7 @@
 # PostgreSQL and two workers. Start it in a folder with restate-preflight.config.yaml and a file .env that sets
 # POSTGRES_PASSWORD and RESTATE_PREFLIGHT_TOKEN. The dashboard is at http://127.0.0.1:9122 and at http://127.0.0.1:9123.
 x-worker: &worker
-  image: registry.example/restate-preflight:0.2.0
+  image: registry.example/restate-preflight:0.3.0
   command: [serve, --config, /config/restate-preflight.config.yaml, --listen, '0.0.0.0:9122']
   # Also for the variables that the configuration uses, such as the URL of a webhook.
   env_file: .env

@@ -18,7 +18,7 @@ preflight:
   before_script: &install-plugins
     - if [ -f package-lock.json ]; then npm ci; fi
   script:
-    - npx --yes --package ./restate-preflight-0.2.0.tgz restate-preflight can-i register "$SERVICE_URL" -o pretty -o json=answer.json
+    - npx --yes --package ./restate-preflight-0.3.0.tgz restate-preflight can-i register "$SERVICE_URL" -o pretty -o json=answer.json
   artifacts:
     when: always
     paths: [answer.json]
@@ -36,7 +36,7 @@ verify:
   before_script: *install-plugins
   script:
     - |
-      npx --yes --package ./restate-preflight-0.2.0.tgz restate-preflight verify "$SERVICE_URL" -o pretty -o json=verify.json -o junit=verify.xml -o sh=rollback.sh || {
+      npx --yes --package ./restate-preflight-0.3.0.tgz restate-preflight verify "$SERVICE_URL" -o pretty -o json=verify.json -o junit=verify.xml -o sh=rollback.sh || {
         code=$?
         [ "$code" -ne 1 ] || npx --yes --package @restatedev/restate -- sh rollback.sh || :
         exit "$code"
@@ -55,6 +55,6 @@ remove:
   script:
     - |
       for id in $(node -p 'require("./verify.json").previous.join(" ")'); do
-        npx --yes --package ./restate-preflight-0.2.0.tgz restate-preflight can-i remove deployment "$id" --wait 50m
+        npx --yes --package ./restate-preflight-0.3.0.tgz restate-preflight can-i remove deployment "$id" --wait 50m
         npx --yes @restatedev/restate deployments remove --yes "$id"
       done

@@ -10,7 +10,7 @@ preflight:
   before_script:
     - if [ -f package-lock.json ]; then npm ci; fi # installs your plugins
   script:
-    - npx --yes --package ./restate-preflight-0.2.0.tgz restate-preflight gate pre-deploy -o pretty -o json=report.json -o junit=preflight.xml
+    - npx --yes --package ./restate-preflight-0.3.0.tgz restate-preflight gate pre-deploy -o pretty -o json=report.json -o junit=preflight.xml
   artifacts:
     when: always
     paths: [report.json]

@@ -19,7 +19,7 @@ spec:
           configMap: { name: restate-preflight, optional: true }
       containers:
         - name: preflight
-          image: registry.example/restate-preflight:0.2.0
+          image: registry.example/restate-preflight:0.3.0
           args: [gate, pre-deploy, --wait=5m, --explain, --output=pretty]
           env:
             - name: RESTATE_PREFLIGHT_ADDRESS

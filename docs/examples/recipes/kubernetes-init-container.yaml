@@ -13,7 +13,7 @@ spec:
   automountServiceAccountToken: false
   initContainers:
     - name: restate-serves
-      image: registry.example/restate-preflight:0.2.0
+      image: registry.example/restate-preflight:0.3.0
       args: [wait, --for, serving, --timeout=5m]
       env:
         - name: RESTATE_PREFLIGHT_ADDRESS

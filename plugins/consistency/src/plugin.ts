@@ -101,5 +101,5 @@ export default definePlugin(
     versionsAgree,
     versionsNeverFall,
   ],
-  { name: '@restate-preflight/plugin-consistency', version: '0.2.0' },
+  { name: '@restate-preflight/plugin-consistency', version: '0.3.0' },
 )

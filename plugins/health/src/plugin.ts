@@ -97,5 +97,5 @@ export default definePlugin(
     leadersStay,
     limitsAreDistant,
   ],
-  { name: '@restate-preflight/plugin-health', version: '0.2.0' },
+  { name: '@restate-preflight/plugin-health', version: '0.3.0' },
 )

@@ -23,5 +23,5 @@ export default definePlugin(
     provisioningComplete,
     replicationApplied,
   ],
-  { name: '@restate-preflight/plugin-provisioning', version: '0.2.0' },
+  { name: '@restate-preflight/plugin-provisioning', version: '0.3.0' },
 )

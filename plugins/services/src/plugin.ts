@@ -31,5 +31,5 @@ export default definePlugin(
     subscriptionsUnique,
     servicesKept,
   ],
-  { name: '@restate-preflight/plugin-services', version: '0.2.0' },
+  { name: '@restate-preflight/plugin-services', version: '0.3.0' },
 )

@@ -33,6 +33,7 @@ export const addedAfter = {
   '1407f362': ['services/services-kept'],
   fc05c720: ['consistency/chain-covers-records', 'consistency/metadata-not-edited'],
   '0.2.0': ['health/weak-nodes-spared', 'services/one-latest-deployment', 'services/one-registry'],
+  '0.3.0': [],
 } as const
 
 /**
