@@ -24,19 +24,24 @@ export const measureInTurn = async <Build, Name extends string>(
 ): Promise<Readonly<Record<Name, Comparison>>> => {
   const ofOwn: Readonly<Record<Name, number>>[] = []
   const ofEarlier: typeof ofOwn = []
-  while (own !== undefined && ofOwn.length < rounds) {
-    ofOwn.push(await measure(own))
-    if (earlier === undefined || ofEarlier.length < ofOwn.length - 1) continue
+  const measureEarlier = async (round: number): Promise<void> => {
+    if (earlier === undefined || ofEarlier.length < round) return
     try {
       ofEarlier.push(await measure(earlier))
     } catch (error) {
       console.log(`NOT COMPARED, because the earlier package fails: ${String(error).split('\n')[0]}`)
     }
   }
+  // Whichever runs first also pays for the work that came before it.
+  for (let round = 0; own !== undefined && round < rounds; round++) {
+    if (round % 2 === 1) await measureEarlier(round)
+    ofOwn.push(await measure(own))
+    if (round % 2 === 0) await measureEarlier(round)
+  }
   const compare = (name: Name): Comparison => {
-    const values = ofOwn.map((round) => round[name])
-    const before = ofEarlier.length < rounds ? null : median(ofEarlier.map((round) => round[name]))
-    return { value: median(values), best: Math.min(...values), earlier: before }
+    const [now, before] = [ofOwn.map((round) => round[name]), ofEarlier.map((round) => round[name])]
+    if (before.length < rounds) return { value: median(now), earlier: null }
+    return { value: median(now), earlier: median(before), closest: [Math.min(...now), Math.max(...before)] }
   }
   const names = Object.keys(ofOwn[0] ?? {}) as Name[]
   return Object.fromEntries(names.map((name) => [name, compare(name)])) as Record<Name, Comparison>

@@ -6,7 +6,8 @@ it.each([
   [{ value: 31, goal: 3 }, false],
   [{ value: 5.7, goal: 3, earlier: 5 }, false],
   [{ value: 5.8, goal: 30, earlier: 5 }, true],
-  [{ value: 9, best: 5.7, earlier: 5 }, false],
+  [{ value: 9, earlier: 5, closest: [6.8, 6] as const }, false],
+  [{ value: 9, earlier: 5, closest: [7, 6] as const }, true],
   [{ value: 0.04, earlier: 0.01, noise: 0.05 }, false],
   [{ value: 0.07, earlier: 0.01, noise: 0.05 }, true],
   [{ value: 5.8, goal: 3, earlier: null }, false],
@@ -30,7 +31,7 @@ it('compares the rounds of both builds', async () => {
   const seconds = { own: [3, 1, 2], earlier: [5, 9, 4] }
   const measure = async (build: string) => ({ seconds: seconds[build as 'own'].pop() ?? NaN })
   expect(await measureInTurn(['own', 'earlier'], 3, measure)).toEqual({
-    seconds: { value: 2, best: 1, earlier: 5 },
+    seconds: { value: 2, earlier: 5, closest: [1, 9] },
   })
 })
 
@@ -38,7 +39,7 @@ it('fails if this build gives a wrong answer, and not if the earlier one does', 
   const measure = async (build: string) =>
     build === 'wrong' ? Promise.reject(new Error('no such page')) : { seconds: 1 }
   expect(await measureInTurn(['right', 'wrong'], 2, measure)).toEqual({
-    seconds: { value: 1, best: 1, earlier: null },
+    seconds: { value: 1, earlier: null },
   })
   await expect(measureInTurn(['wrong', 'right'], 2, measure)).rejects.toThrow('no such page')
 })
