@@ -99,7 +99,7 @@ export const unknownLeaders = (view: ClusterView, nodes: NodeStates): Lack | nul
   if (view.adminViews.size > 0) {
     return {
       because: 'no admin node has read the partition leaders since it started',
-      waitsFor: 'an admin node to read them for the first time, which takes up to 2 s',
+      waitsFor: 'an admin node to read the partition leaders for the first time, which takes up to 2 s',
     }
   }
   const silent = silentAdmins(view, nodes).map(({ key, code }) => `${view.nameOf(key)}: ${code}`)
