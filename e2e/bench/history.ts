@@ -70,7 +70,10 @@ const judge = async (name: string, location: string, bytes: number, hour: readon
   const [cluster] = await history.clusters()
   let whole = 0
   for await (const line of history.export(cluster?.id ?? 0))
-    if (JSON.stringify(JSON.parse(line.toString()).report) === JSON.stringify(runAt(hour, whole).report))
+    if (
+      JSON.stringify((JSON.parse(line.toString()) as Run).report) ===
+      JSON.stringify(runAt(hour, whole).report)
+    )
       whole++
   if (whole !== minutes) throw new Error(`run ${whole} is not whole in ${name}`)
   printFigures({ figure: `MB of ${minutes} whole runs in ${name}`, value: bytes / 1e6, goal: limitMegabytes })

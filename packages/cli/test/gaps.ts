@@ -49,7 +49,7 @@ export const singleGaps = (snapshot: Snapshot): readonly (readonly Gap[])[] =>
 /** The reads of a cluster that does not change: with the gaps in all of them, and in all but the first. */
 export const readsWith = (snapshot: Snapshot, gaps: readonly Gap[]): readonly [Recording, Recording] => {
   const partial = withGaps(snapshot, gaps)
-  return [partial, { ...snapshot, rereads: [partial] }]
+  return [partial, { ...snapshot, rereads: [{ ...partial, dueAfterMs: 60_000 }] }]
 }
 
 const withGaps = (snapshot: Snapshot, gaps: readonly Gap[]): Snapshot => {

@@ -78,7 +78,7 @@ it('counts the finding of a custom check if the saved re-check has no facts of s
     ...rest
   } = first.facts
   const { gate, findings } = await judge(
-    { ...first, rereads: [{ ...first, facts: rest }] },
+    { ...first, rereads: [{ ...first, facts: rest, dueAfterMs: 60_000 }] },
     { plugins: [custom] },
   )
   expect([gate.exitCode, findings[0]?.confirmation]).toEqual([1, 'unconfirmed'])

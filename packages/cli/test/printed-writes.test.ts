@@ -13,7 +13,7 @@ import { judge } from './judge.ts'
 const nodes = ['N1', 'N2', 'N3']
 const confirmed = (cluster: ClusterBuilder, earlier?: ClusterBuilder) => {
   const snapshot = earlier ? withEarlierSnapshot(cluster.build(), earlier.build()) : cluster.build()
-  return { ...snapshot, rereads: [snapshot, snapshot, snapshot, snapshot] }
+  return { ...snapshot, rereads: [{ ...snapshot, dueAfterMs: 60_000 }] }
 }
 const stored = (key: string, version: number, cluster = clusterBuilder()) =>
   cluster.change(

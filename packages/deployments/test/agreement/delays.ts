@@ -221,5 +221,5 @@ export const delayCases: readonly Case[] = [
     'undecided',
   ],
   ['a quick handler whose calls now wait', [old(200), fresh(40, wait)], 'all are stuck', 'does-worse'],
-  ['retries without a retention', [fresh(5, retry)], '', 'too-few-calls', { journalRetention: '0s' }],
+  ['retries without a retention', [fresh(5, retry)], '', 'undecided', { journalRetention: '0s' }],
 ]
