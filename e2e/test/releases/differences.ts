@@ -21,16 +21,12 @@ export const findDifferences = (earlier: readonly Observed[], today: Observed): 
   for (const [name, value] of before) {
     if (controls.some((control) => control.get(name) !== value)) continue
     if (!after.has(name)) broken.push(`${name} is gone`)
-    else if (value !== null && after.get(name) !== null && !isKept(name, value, after.get(name)))
+    else if (value !== null && after.get(name) !== null && after.get(name) !== value)
       broken.push(`${name}: ${value} → ${after.get(name)}`)
   }
   const isNew = (name: string): boolean => [before, ...controls].every((one) => !one.has(name))
   return { broken, added: [...after.keys()].filter(isNew) }
 }
-
-/** New checks can raise the coverage. */
-const isKept = (name: string, before: string, after?: string | null): boolean =>
-  after === before || (name.startsWith('restate_preflight_coverage_ratio') && Number(after) > Number(before))
 
 /** The type of each field, and the value of each sample. Null fits any other. */
 const listReadable = ({ json, metrics }: Observed): ReadonlyMap<string, string | null> =>
@@ -43,8 +39,7 @@ const listFields = (value: unknown, path: string): readonly Entry[] => {
   if (value === null) return [[path, null]]
   if (Array.isArray(value))
     return [[path, 'list'], ...value.flatMap((one) => listFields(one, `${path}[${nameOf(one)}]`))]
-  // Evidence has the parts of a fact that a check has read, which are its own choice.
-  if (typeof value !== 'object' || path.endsWith('.evidence[].value')) return [[path, typeof value]]
+  if (typeof value !== 'object') return [[path, typeof value]]
   const fields = Object.entries(value).flatMap(([name, one]) => listFields(one, `${path}.${name}`))
   return [[path, 'object'], ...fields]
 }
