@@ -41,7 +41,7 @@ export const measureInTurn = async <Build, Name extends string>(
   const compare = (name: Name): Comparison => {
     const [now, before] = [ofOwn.map((round) => round[name]), ofEarlier.map((round) => round[name])]
     if (before.length < rounds) return { value: median(now), earlier: null }
-    return { value: median(now), earlier: median(before), closest: [Math.min(...now), Math.max(...before)] }
+    return { value: median(now), earlier: median(before), best: Math.min(...now) }
   }
   const names = Object.keys(ofOwn[0] ?? {}) as Name[]
   return Object.fromEntries(names.map((name) => [name, compare(name)])) as Record<Name, Comparison>

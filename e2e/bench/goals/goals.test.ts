@@ -6,8 +6,8 @@ it.each([
   [{ value: 31, goal: 3 }, false],
   [{ value: 5.7, goal: 3, earlier: 5 }, false],
   [{ value: 5.8, goal: 30, earlier: 5 }, true],
-  [{ value: 9, earlier: 5, closest: [6.8, 6] as const }, false],
-  [{ value: 9, earlier: 5, closest: [7, 6] as const }, true],
+  [{ value: 9, earlier: 5, best: 5.7 }, false],
+  [{ value: 9, earlier: 5, best: 5.8 }, true],
   [{ value: 0.04, earlier: 0.01, noise: 0.05 }, false],
   [{ value: 0.07, earlier: 0.01, noise: 0.05 }, true],
   [{ value: 5.8, goal: 3, earlier: null }, false],
@@ -31,7 +31,7 @@ it('compares the rounds of both builds', async () => {
   const seconds = { own: [3, 1, 2], earlier: [5, 9, 4] }
   const measure = async (build: string) => ({ seconds: seconds[build as 'own'].pop() ?? NaN })
   expect(await measureInTurn(['own', 'earlier'], 3, measure)).toEqual({
-    seconds: { value: 2, earlier: 5, closest: [1, 9] },
+    seconds: { value: 2, earlier: 5, best: 1 },
   })
 })
 

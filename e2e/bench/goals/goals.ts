@@ -12,8 +12,8 @@ export interface Comparison {
   readonly value: number
   /** Null if there was no earlier package, or it cannot do this. */
   readonly earlier: number | null
-  /** If the values are medians: the lowest round of this build, and the highest of the earlier package. */
-  readonly closest?: readonly [number, number]
+  /** The lowest of the rounds whose median is the value. Default: the value. */
+  readonly best?: number
 }
 
 /** Within one run on an idle machine, times vary by less than this. */
@@ -38,11 +38,9 @@ export const describeFigure = (one: Figure): string => {
   return notes.length === 0 ? line : `${line} (${notes.join(', ')})`
 }
 
-/** Whether each round is clearly worse than each round of the earlier package, or nothing was measured. */
-export const isRegression = ({ value, earlier, closest, noise = 0 }: Figure): boolean => {
-  const [own, before] = closest ?? [value, earlier ?? Infinity]
-  return Number.isNaN(value) || own > Math.max(before * noiseFactor, before + noise)
-}
+/** Whether even the best round is clearly worse than the earlier package, or nothing was measured. */
+export const isRegression = ({ value, best = value, earlier, noise = 0 }: Figure): boolean =>
+  Number.isNaN(value) || (earlier != null && best > Math.max(earlier * noiseFactor, earlier + noise))
 
 const describeDistance = (value: number, goal: number): string => {
   const distance = Math.abs(value - goal)
